@@ -38,6 +38,12 @@ public final class AtomicUnit extends HeldLocks {
     // 3. To commit, the creator calls applyDeferred and closes the unit's scope, which calls commit with all locks
     //    held. After the locks are released, it calls awaitSafe and counted. To roll back, it calls takeBack, and the
     //    scope restores the objects.
+    //
+    // A unit can fail in four independent ways:
+    // - setRollbackOnly and failCall make its commit throw. failCall also makes the running call throw as it leaves.
+    // - failedHalfway rejects further calls, and the commit by an enclosing atomic call, until a savepoint is restored.
+    // - takeBack has rolled the unit back, and sets aborted.
+    // - The application has rolled back the outer transaction, which isRolledBack asks about.
 
     private static final UUID NO_ID = new UUID(0, 0);
 
@@ -56,7 +62,10 @@ public final class AtomicUnit extends HeldLocks {
     /** The changes to make just before the commit; see {@link #defer}. */
     private List<Runnable> deferred = List.of();
 
-    /** Chosen during the commit; stays {@link #NO_ID} with a single participant. */
+    /**
+     * Chosen during the commit, by {@link #beginOuterCommit} or else by {@link #prepare}. Only prepared participants
+     * need it, to ask for the decision, so it ends as {@link #NO_ID} with a single participant.
+     */
     private UUID id = NO_ID;
 
     /** Whether {@link #takeBack} has rolled this unit back. */
@@ -79,7 +88,10 @@ public final class AtomicUnit extends HeldLocks {
      */
     private long keptCalls;
 
-    /** How many of those were counted because they changed an object of a store with {@code joinTransactions}. */
+    /**
+     * How many of those were not atomic calls, but changed an object of a store with {@code joinTransactions}. If the
+     * two counts are equal, a connection knows that the unit exists only because of that setting.
+     */
     private long joinedChanges;
 
     /** The reason why this unit can only be rolled back, if any. */
@@ -417,11 +429,12 @@ public final class AtomicUnit extends HeldLocks {
         }
         // If the call has used several databases, one of their transactions is chosen to decide.
         outer = outer.elect(this);
+        // With the outer transaction as the decider, all other participants will prepare.
         id = participants.isEmpty() ? NO_ID : UUID.randomUUID();
         if (outer.begin(this, participants)) {
             participants.add(0, outer);
         } else {
-            id = NO_ID;
+            id = NO_ID; // The transaction has only read, which may leave a single participant.
         }
     }
 
@@ -448,7 +461,8 @@ public final class AtomicUnit extends HeldLocks {
             notYetDurable = null;
         } catch (RuntimeException unknown) {
             unknownOutcome = unknown;
-            // A store can find out the outcome later. Any other participant stays in doubt.
+            // The first prepared participant acts for all. If it is a store, it finds out the outcome later, provided
+            // that the others are stores too. Otherwise all of them stay in doubt.
             if (others().get(0) instanceof LogParticipant store) {
                 boolean needsRollbackInMemory = store.resolveLater(this, decider(), others());
                 if (needsRollbackInMemory) {
@@ -543,7 +557,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Counts this unit's outcome in the meters, once the outcome is durable.
+     * Counts this unit in the meters as committed or rolled back. Called once the outcome is durable.
      *
      * @hidden Internal; not part of the API.
      */
@@ -556,7 +570,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Records the number of durable objects that this unit has changed.
+     * Sets the number of durable objects that this unit has changed, for the meters.
      *
      * @hidden Internal; not part of the API.
      */
@@ -565,7 +579,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Records the identities of the changed objects, for events.
+     * Sets the identities of the changed objects, which {@link #changed()} returns for events.
      *
      * @hidden Internal; not part of the API.
      */

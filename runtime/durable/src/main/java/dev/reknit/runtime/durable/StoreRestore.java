@@ -80,6 +80,13 @@ public final class StoreRestore {
     private static final int READ_BYTES = 1 << 20;
     private static final int MAX_NAMED = 10;
 
+    // A journal is "as of" the time before which it has every call. Two such times have a special meaning.
+    private static final Instant AS_OF_COMPLETE = Instant.MAX;
+    private static final Instant AS_OF_UNKNOWN = Instant.EPOCH;
+
+    /** Passed in place of the position of an object's deletion, so that all its records are erased. */
+    private static final long ALL_RECORDS = Long.MAX_VALUE;
+
     private final BackupRepository backups;
     private final String source;
     private final @Nullable KeyProvider keys;
@@ -152,8 +159,8 @@ public final class StoreRestore {
     }
 
     /**
-     * Sets whether a store that is restored to another folder succeeds its original, and so continues its source of
-     * backups. The default is false.
+     * Sets whether a store that is restored to another folder takes the place of its original entirely. It gets the id
+     * of the original, and so continues the same series of backups. Implies {@link #succeeding}. The default is false.
      */
     public StoreRestore continuing(boolean does) {
         continuesSource = does;
@@ -161,8 +168,8 @@ public final class StoreRestore {
     }
 
     /**
-     * Sets whether a store in a new folder may take its original's site, even without {@link #continuing}. By default
-     * it is a copy.
+     * Sets whether the history of a store in a new folder supersedes that of its original, so that it may take the
+     * original's site. Unlike {@link #continuing}, this does not pass on the id. By default the store is a copy.
      */
     @Internal
     public StoreRestore succeeding(boolean does) {
@@ -227,7 +234,7 @@ public final class StoreRestore {
     }
 
     private long restoreFromBackup(Backup backup, Folder target, Instant asOf) {
-        BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
+        BackupRepository.StoreState state = stateIn(backup);
         History history = Archive.detailsOf(backups, source).stream()
                 .filter(each -> each.backup().equals(backup))
                 .map(each -> each.info().history())
@@ -237,7 +244,7 @@ public final class StoreRestore {
             throw Archive.nowhere(backups, source, Moment.of(backup), "it was deleted meanwhile");
         }
         try (Folder files = state.files()) {
-            if (hasReplaceableStore(new UnfinishedRestore(target))) {
+            if (checkForStore(new UnfinishedRestore(target))) {
                 refuseDamaged(backup, files);
             }
             String copyId = continuedCopyId();
@@ -272,25 +279,27 @@ public final class StoreRestore {
      */
     public long all(Moment moment, Folder target) {
         try {
+            // The store that is replaced, and its intact journal if it is recognized as the store that was backed up.
             Folder former = findReplacedStore(target);
             SourceCopies copies = new SourceCopies(backups, source);
-            // The intact part of the store that is replaced; null if that is not recognized as the backed-up store.
             JournalCopy own = former == null ? null : copies.inFolder(former);
+            // The journals that may continue the backups.
             List<JournalCopy> atSite = copies.atSite(siteJournals);
             List<JournalCopy> others = former == null || own == null ? atSite : copies.join(former, own, atSite);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
             try (Archive archive = search.until(others, declaredHistory)) {
                 // If the archive has nothing beyond one backup, that is restored as it is, without a timeline.
-                Backup only = archive.onlyBackup();
-                Timeline timeline = only == null ? archive.timeline(/* following= */ null, /* only= */ null) : null;
-                noteReach(archive, timeline);
+                Backup onlyBackup = archive.onlyBackup();
+                Timeline timeline =
+                        onlyBackup == null ? archive.timeline(/* following= */ null, /* only= */ null) : null;
+                reachedOnly = earlyEnd(archive, timeline);
                 boolean endsBeforeMoment = reachedOnly != null;
                 // The replaced store may have the missing calls, unless its history began only after the moment.
                 if (endsBeforeMoment && former != null && (own == null || search.hasBegun(own))) {
                     refuseToDiscard(former, own, archive);
                 }
                 if (timeline == null) {
-                    return restoreFromBackup(Objects.requireNonNull(only), target, asOf(moment));
+                    return restoreFromBackup(Objects.requireNonNull(onlyBackup), target, asOf(moment, reachedOnly));
                 }
                 boolean mayReadTarget = own != null && rehearsedStore == null;
                 return restoreFromTimeline(archive, timeline, target, mayReadTarget);
@@ -306,8 +315,7 @@ public final class StoreRestore {
      */
     private @Nullable Folder findReplacedStore(Folder target) throws IOException {
         // In the middle of a staged replacement, its marker may be the only sign of the store.
-        boolean hasStore =
-                hasReplaceableStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
+        boolean hasStore = checkForStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
         if (hasStore) {
             StagedFolder.finishInterrupted(target);
         }
@@ -318,19 +326,18 @@ public final class StoreRestore {
     }
 
     /** Returns the time before which the restored store has every call. */
-    private Instant asOf(Moment moment) {
+    private static Instant asOf(Moment moment, @Nullable Instant reachedOnly) {
         // A time in the future must not vouch for calls that the original acknowledges after the restore.
         Instant time = Collections.min(List.of(moment.time(), Instant.now()));
         if (reachedOnly != null) {
             return reachedOnly;
         }
-        return moment.isTime() ? time.truncatedTo(ChronoUnit.MILLIS).plusMillis(1) : Instant.EPOCH;
+        return moment.isTime() ? time.truncatedTo(ChronoUnit.MILLIS).plusMillis(1) : AS_OF_UNKNOWN;
     }
 
     /** Refuses to replace a store that may have calls before the moment, which the restore could not reach. */
     private void refuseToDiscard(Folder former, @Nullable JournalCopy own, Archive archive) {
-        // Only a copy that is known to be complete is "as of" Instant.MAX.
-        boolean isDamaged = own != null && !own.asOf().equals(Instant.MAX);
+        boolean isDamaged = own != null && !own.asOf().equals(AS_OF_COMPLETE);
         if (isDamaged || StoreView.of(former, null).durable() > archive.view().durable()) {
             throw new StoreException(
                     "The backups reach only " + reachedOnly + ", and the store in " + former
@@ -354,7 +361,7 @@ public final class StoreRestore {
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needlessFiles(archive, timeline));
         isExact = !archive.lacksErasedRecords(timeline, /* only= */ null);
         History branched = archive.history()
-                .branch(cause(target), timeline.last(), asOf(archive.moment()), knownHistories(target));
+                .branch(cause(target), timeline.last(), asOf(archive.moment(), reachedOnly), knownHistories(target));
         History history = isExact ? branched : branched.lackingErased();
         String copyId = continuedCopyId();
         safeguard.beforeWrite(target, history, /* files= */ null);
@@ -369,8 +376,9 @@ public final class StoreRestore {
     /** Writes the new files beside the old ones, verifies them, and exchanges them in one atomic step. */
     private void writeStaged(Archive archive, Timeline timeline, Folder files, Folder target, History history)
             throws IOException {
-        StagedFolder staged = new StagedFolder(target, target);
+        StagedFolder staged = new StagedFolder(/* store= */ target, /* staging= */ target);
         try {
+            // The target is the store that was backed up, so it has the id of the source already.
             finish(write(archive, timeline, files, staged), history, /* copyId= */ null);
             Verification.of(staged, keys).flaws().stream().findFirst().ifPresent(each -> {
                 throw new StoreCorruptException(target.toString(), each);
@@ -402,7 +410,7 @@ public final class StoreRestore {
         for (ObjectHistory each : timeline.objects()) {
             long number = each.createdAs(timeline.last());
             if (number != 0 && !timeline.of(each.identity()).exists()) {
-                neverSaved.put(number, Long.MAX_VALUE);
+                neverSaved.put(number, ALL_RECORDS);
             }
         }
         if (!neverSaved.isEmpty()) {
@@ -419,17 +427,18 @@ public final class StoreRestore {
         // The checkpoints of later backups are needless, unless the state of an object builds on them.
         Set<String> needless = new HashSet<>(archive.state().history().list());
         archive.state().files().list().forEach(needless::remove);
-        boolean hasBegun = false;
+        boolean hasAnyObjectExisted = false;
         for (ObjectHistory each : timeline.objects()) {
             Recipe recipe = timeline.of(each.identity());
-            hasBegun |= recipe.exists() || each.isRemovedBy(timeline.last());
+            hasAnyObjectExisted |= recipe.exists() || each.isRemovedBy(timeline.last());
             if (recipe.exists()) {
                 requireCheckpoints(recipe, archive.moment());
             }
             recipe.base().files().forEach(file -> needless.remove(Snapshot.file(file.number())));
             each.obsoleteAt(timeline.last()).forEach(file -> needless.add(Snapshot.file(file.number())));
         }
-        if (!hasBegun && archive.from() == 0 && archive.moment().isTime()) {
+        // No backup precedes the moment, and the journal shows no object by then: the moment is too early.
+        if (!hasAnyObjectExisted && archive.from() == 0 && archive.moment().isTime()) {
             throw Archive.nowhere(backups, source, archive.moment(), "their journal begins later");
         }
         return needless;
@@ -451,18 +460,20 @@ public final class StoreRestore {
             ObjectImport writer = new ObjectImport(folder, keys, moment);
             // This may repeat an interrupted restore. A folder that has only its remains still counts as new. In an
             // existing store, a restore that has written all its records only has to be finished.
-            boolean isNew = !hasReplaceableStore(folder) || writer.wasNew();
-            List<Identity> written = isNew ? List.of() : writer.finishWritten(wanted);
-            if (!written.isEmpty()) {
-                return written;
+            boolean isNew = !checkForStore(folder) || writer.wasNew();
+            List<Identity> alreadyWritten = isNew ? List.of() : writer.finishWritten(wanted);
+            if (!alreadyWritten.isEmpty()) {
+                return alreadyWritten;
             }
+            // If the journal of an existing store continues the backups, the timeline covers both. Otherwise it covers
+            // the backups and the site.
             Store existingStore = isNew ? null : StoreView.of(folder, keys);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
             Archive joined = existingStore == null ? null : findJoinedArchive(search, existingStore, target);
             try (Archive archive = joined != null ? joined : findArchiveWithSite(search)) {
                 Store following = joined == null ? null : existingStore;
                 Timeline timeline = archive.timeline(following, /* only= */ null);
-                noteReach(archive, timeline);
+                reachedOnly = earlyEnd(archive, timeline);
                 requireComplete(archive, timeline);
                 Identity identity = onlyMatch(timeline, wanted, moment);
                 List<Recipe> recipes =
@@ -547,8 +558,18 @@ public final class StoreRestore {
 
     // ---- Steps that several kinds of restore share
 
-    /** Returns whether a folder has a store. Throws if it has one that must not be replaced. */
-    private boolean hasReplaceableStore(Folder folder) throws IOException {
+    /** Returns the store in exactly one backup; null if that backup no longer exists. */
+    private BackupRepository.@Nullable StoreState stateIn(Backup backup) {
+        return backups.findStore(source, /* isBefore= */ backup::equals, /* isBehind= */ backup::equals);
+    }
+
+    /**
+     * Returns whether a folder has a store, and throws if it has one that must not be replaced.
+     *
+     * @param folder usually the target as an {@code UnfinishedRestore}. That view hides the marker of an interrupted
+     *     restore, which is named like a journal segment and would count as a store
+     */
+    private boolean checkForStore(Folder folder) throws IOException {
         boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
         if (has && !mayReplace) {
             throw new StoreException(
@@ -557,16 +578,14 @@ public final class StoreRestore {
         return has;
     }
 
-    /** Sets {@link #reachedOnly} if the archive's journal ends before the requested moment. */
-    private void noteReach(Archive archive, @Nullable Timeline timeline) {
-        // An archive is "as of" Instant.MAX if it is known to reach the moment.
-        boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
+    /** Returns the time up to which an archive has all calls, if that is before the requested moment; otherwise null. */
+    private static @Nullable Instant earlyEnd(Archive archive, @Nullable Timeline timeline) {
+        boolean reaches = timeline == null ? archive.asOf().equals(AS_OF_COMPLETE) : archive.reachesMoment(timeline);
         Backup base = archive.state().base();
         if (reaches) {
-            reachedOnly = null;
-        } else {
-            reachedOnly = Collections.max(List.of(archive.asOf(), base == null ? Instant.EPOCH : base.begun()));
+            return null;
         }
+        return Collections.max(List.of(archive.asOf(), base == null ? AS_OF_UNKNOWN : base.begun()));
     }
 
     /**
@@ -591,7 +610,7 @@ public final class StoreRestore {
 
     /** Removes the records that a backup lacks too from a map whose keys are the positions of lost records. */
     private void excludeLostInBackup(NavigableMap<Long, Long> lost, Backup backup) {
-        BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
+        BackupRepository.StoreState state = stateIn(backup);
         if (state == null) {
             return;
         }
@@ -618,6 +637,7 @@ public final class StoreRestore {
         }
     }
 
+    /** Returns whether the new history supersedes the original's, or only begins a copy. */
     private History.Cause cause(Folder target) throws IOException {
         return continuesSource || succeedsOriginal || UnfinishedRestore.isInPlace(target)
                 ? History.Cause.RESTORE
@@ -633,16 +653,17 @@ public final class StoreRestore {
         return known;
     }
 
+    /** Returns the id by which backups recognize the original, if the restored store continues it; otherwise null. */
     private @Nullable String continuedCopyId() {
         return continuesSource ? new SourceCopies(backups, source).copyId() : null;
     }
 
     private UnfinishedRestore copy(Folder files, Folder target) throws IOException {
         UnfinishedRestore folder = new UnfinishedRestore(target);
-        if (hasReplaceableStore(folder)) {
+        if (checkForStore(folder)) {
             readAll(files);
         }
-        folder.begin("");
+        folder.begin(/* note= */ ""); // Writes the marker.
         folder.clear();
         StoreCopy.make(files, folder);
         return folder;

@@ -34,13 +34,15 @@ import org.jspecify.annotations.Nullable;
  * so a replay detects when it diverges.
  *
  * <p>Every durable object has an instance. Recovery calls {@code resume}, and the object accepts calls between
- * {@link #open} and {@link #close}. The methods for checkpoints only delegate to the {@link ObjectLog}. For a new
- * command, {@link CommandCall} calls:
+ * {@link #open} and {@link #close}. The methods for checkpoints only delegate to the {@link ObjectLog}. A
+ * {@link CommandCall} represents one running call, and keeps here whatever outlives that call. For a new command, it
+ * calls:
  *
  * <ol>
  *   <li>{@link #enter}, which chooses the call's time and randomness.
  *   <li>{@link #arguments} and {@link #prepare}, which encode the arguments before the body can change them.
- *   <li>{@link #append} and {@link #keepDone}, after the body has returned and its digest is in {@link #lastDone}.
+ *   <li>{@link #lastDone} after the body has returned, to store the call's digest: the hashes of its effects.
+ *   <li>{@link #append}, which writes the entry, and {@link #keepDone}, which advances the hash by that digest.
  *   <li>{@link #awaitCall}, after it has released the lock.
  *   <li>{@link #abort}, if an enclosing call is rolled back later.
  * </ol>
@@ -62,7 +64,7 @@ public final class Journal {
     /** The value of {@link #declaredClassCount} if a self-contained declaration must precede the next entry. */
     private static final int UNDECLARED = -1;
 
-    private final ObjectLog log;
+    private final ObjectLog objectLog;
     private final LogIndex index;
     private final String name;
     private final @Nullable String key;
@@ -95,24 +97,31 @@ public final class Journal {
     /** The time zone and locales of the last declaration; null until a call has read them. */
     private @Nullable Region region;
 
-    // The state of a replay, which replayNext sets.
+    // The state of the call that is being replayed. replayNext initializes all four fields.
 
     /** Whether the next call on this thread is a replay. */
     private boolean replaying;
 
     /** Whether the replayed call was rolled back. */
-    private boolean rolledBack;
+    private boolean isReplayRolledBack;
 
     /** The arguments of the replayed call that are parts of the state. */
     private Collection<Object> replayedParts = List.of();
 
-    /** Whether the replayed entry is of {@link RecordType#CALL}, whose hash is computed differently. */
-    private boolean usesFirstFormat;
+    /**
+     * Whether the replayed entry is in the format of older stores, whose hash is computed differently. That format
+     * wrote an entry when a call began ({@link RecordType#CALL}); now it is written once the call has
+     * {@linkplain RecordType#RETURNED returned}.
+     */
+    private boolean replaysFirstFormat;
 
     /** The objects that all commands reuse, so that a call allocates nothing. */
     private final class CommandBuffers {
         private final Arguments arguments = new Arguments();
+
+        /** Finds the arguments that are parts of the state. An entry has their numbers instead of their contents. */
         private final Identities identities = new Identities();
+
         private final Done done = new Done();
         private final long seed = ThreadLocalRandom.current().nextLong();
         private final RecordedInputs inputs = new RecordedInputs(seed);
@@ -128,7 +137,7 @@ public final class Journal {
      * @param key the object's key; null if it is the only one of its name
      */
     public Journal(@Nullable Store store, LogIndex index, String name, @Nullable String key, JournaledMethods methods) {
-        this.log = new ObjectLog(store, index, name, key);
+        objectLog = new ObjectLog(store, index, name, key);
         this.index = index;
         this.name = name;
         this.key = key;
@@ -162,7 +171,7 @@ public final class Journal {
             buffers.arguments.allow(types);
         }
         LoggedObject logged = records.logged();
-        log.resume(number, logged, hash);
+        objectLog.resume(number, logged, hash);
         if (logged == null) {
             return ReplayResult.NONE;
         }
@@ -232,51 +241,54 @@ public final class Journal {
             }
         } finally {
             hash(hashNow);
-            usesFirstFormat = false;
+            replaysFirstFormat = false;
         }
     }
 
     /** Accepts calls from now on. */
     public void open() {
-        usesFirstFormat = false;
-        log.open();
+        replaysFirstFormat = false;
+        objectLog.open();
     }
 
     /** Rejects new calls from now on. A call that is already running continues. */
     public void close(String why) {
-        log.close(why);
+        objectLog.close(why);
     }
 
     /** Returns whether new calls are rejected. Replayed ones never are. */
     boolean isClosed() {
-        return log.isClosed();
+        return objectLog.isClosed();
     }
 
     // ---- checkpoints
 
     /** Notes a checkpoint file. The journal before it may be pruned, so the object must be declared again. */
     public void cut() {
-        log.cut();
+        objectLog.cut();
     }
 
-    /** Returns the object's number, after appending a {@link Declaration} if necessary. */
+    /**
+     * Ensures that the journal has a {@link Declaration}, the record with the object's identity, and returns the
+     * object's number.
+     */
     public long declared() {
-        return log.declared();
+        return objectLog.declared();
     }
 
     /** Appends a checkpoint, and returns its last position; see {@link ObjectLog#checkpoint}. */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
-        return log.checkpoint(types, records, ofUnit);
+        return objectLog.checkpoint(types, records, ofUnit);
     }
 
     /** Returns the position from which the index may lack records of the object; 0 if it lacks none. */
     public long unsettledFrom() {
-        return log.unsettledFrom();
+        return objectLog.unsettledFrom();
     }
 
     /** Lets the index drop older records, since no checkpoint file before the position remains. */
     public void forgetBefore(long position) {
-        log.forgetBefore(position);
+        objectLog.forgetBefore(position);
     }
 
     // ---- new commands, in the order of their steps
@@ -289,12 +301,12 @@ public final class Journal {
      */
     public @Nullable RecordedInputs enter(CurrentCall current, JournaledMethod method) {
         Journal enclosing = current.journal();
-        if (enclosing == this) {
+        if (enclosing == this) { // Also true of a replay, whose invoker has entered this journal for the thread.
             return null;
         }
 
         if (!current.isOnStandby(this)) { // A standby replica appends nothing, so its journal need not be open.
-            log.checkOpen(method);
+            objectLog.checkOpen(method);
         }
         // In a call that several replicas execute, derive the inputs from that call's, so that all get the same.
         RecordedInputs repeated = current.repetitionInputs();
@@ -336,21 +348,21 @@ public final class Journal {
         call.identities.begin(owner, log);
         call.arguments.end(call.identities);
         int length = Entry.BYTES + RecordType.SECRET_BYTES + call.identities.length() + call.arguments.length();
-        if (length > this.log.maxRecordBytes()) {
+        if (length > objectLog.maxRecordBytes()) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
-                            + " bytes in the journal; allowed: up to " + this.log.maxRecordBytes()
+                            + " bytes in the journal; allowed: up to " + objectLog.maxRecordBytes()
                             + ". Enlarge the segments (reknit.store.<name>.segmentBytes), or pass them in several"
                             + " calls",
                     null);
         }
-        this.log.checkWritable(method);
+        objectLog.checkWritable(method);
         // An entry refers to its method and classes by index, so a declaration must have introduced all of them.
         if (declaredClasses() != call.arguments.classes()) {
             try {
                 declare();
             } catch (StoreException unwritten) {
-                throw this.log.notMade(method, unwritten);
+                throw objectLog.notMade(method, unwritten);
             }
         }
     }
@@ -391,16 +403,16 @@ public final class Journal {
             UuidSecret secret = callInputs.secretIfUsed();
             RecordWriter record =
                     secret == null ? call.writeCall : to -> call.arguments.writeTo(to, secret, call.identities);
-            return log.append(RecordType.RETURNED, record, call.noteCall);
+            return objectLog.append(RecordType.RETURNED, record, call.noteCall);
         } catch (StoreException unwritten) {
-            throw log.notMade(method, unwritten);
+            throw objectLog.notMade(method, unwritten);
         }
     }
 
     /** Counts an appended entry, and adds its position to the index. */
     private void noteCall(long position) {
         calls++;
-        log.logged().called(position);
+        objectLog.logged().called(position);
     }
 
     /** Adds the last call to the hash. */
@@ -422,19 +434,19 @@ public final class Journal {
      * @throws StoreException if the store fails first
      */
     public void awaitCall(long position, JournaledMethod method) {
-        log.awaitCall(Math.max(position, lastRecordOfCall), method);
+        objectLog.awaitCall(Math.max(position, lastRecordOfCall), method);
     }
 
     /** Appends a record that cancels the one at a position, and returns its own position. */
     public long abort(long entry) {
-        return log.abort(entry);
+        return objectLog.abort(entry);
     }
 
     /** Appends a declaration with the methods, the region, and the argument classes that are not yet declared. */
     private void declare() {
         CommandBuffers call = buffers();
         int known = declaredClasses();
-        log.declare(
+        objectLog.declare(
                 Declaration.of(number(), /* isAnew= */ known == UNDECLARED, name, key, methods, region),
                 call.arguments.describe(Math.max(known, 0)));
         declaredClassCount = call.arguments.classes();
@@ -445,7 +457,7 @@ public final class Journal {
      * because a replay starts after that state and would miss the declaration.
      */
     private int declaredClasses() {
-        if (log.takeNeedsMethodDeclaration()) {
+        if (objectLog.takeNeedsMethodDeclaration()) {
             declaredClassCount = UNDECLARED;
         }
         return declaredClassCount;
@@ -469,8 +481,8 @@ public final class Journal {
     public void replayNext(Entry entry, Collection<Object> parts) {
         replaying = true;
         replayedParts = parts;
-        usesFirstFormat = !entry.returned();
-        rolledBack = false;
+        replaysFirstFormat = !entry.returned(); // Tests the type of the record, not the outcome of the call.
+        isReplayRolledBack = false;
     }
 
     /** Returns whether the call that is beginning is a replay, and clears the flag. */
@@ -493,17 +505,17 @@ public final class Journal {
 
     /** Returns whether the running call is hashed as in the first format of the journal. */
     public boolean isOfFirstVersion() {
-        return usesFirstFormat;
+        return replaysFirstFormat;
     }
 
     /** Notes that the replayed call was rolled back. */
     public void takenBack() {
-        rolledBack = true;
+        isReplayRolledBack = true;
     }
 
     /** Returns whether the replayed call was rolled back. */
     public boolean wasTakenBack() {
-        return rolledBack;
+        return isReplayRolledBack;
     }
 
     /** Returns whether the application has shut down cleanly after a position. */
@@ -515,17 +527,17 @@ public final class Journal {
 
     /** Returns the records of the object, whichever way it logs its calls. */
     public ObjectLog log() {
-        return log;
+        return objectLog;
     }
 
     /** Returns the object's number, which is its id in the journal; 0 if it was never declared. */
     public long number() {
-        return log.number();
+        return objectLog.number();
     }
 
     /** Returns the position of the object's last record; 0 if there is none. */
     public long last() {
-        return log.last();
+        return objectLog.last();
     }
 
     /** Returns how many calls this instance has appended. */
@@ -535,23 +547,23 @@ public final class Journal {
 
     /** Returns the hash of the calls so far. */
     public long hash() {
-        return log.hash();
+        return objectLog.hash();
     }
 
     /** Sets the hash of the calls so far. */
     public void hash(long now) {
-        log.hash(now);
+        objectLog.hash(now);
     }
 
     Store store() {
-        return log.store();
+        return objectLog.store();
     }
 
     public JournaledMethods methods() {
         return methods;
     }
 
-    /** Returns an exception of the same kind, with a text prepended to its message. */
+    /** Adds context to a failure: returns an exception of the same kind, with a text prepended to its message. */
     public static StoreException told(String what, StoreException why) {
         return ObjectLog.withContext(what, why);
     }
@@ -559,6 +571,6 @@ public final class Journal {
     /** Names the object for messages: {@code OrderBook "main"}. */
     @Override
     public String toString() {
-        return log.toString();
+        return objectLog.toString();
     }
 }

@@ -10,7 +10,6 @@ import dev.reknit.runtime.state.Several;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.invoke.MethodHandles;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +42,12 @@ import org.jspecify.annotations.Nullable;
  * <p>There are two implementations: {@link EffectLogging} writes the changes of a call, and {@link CommandCall} its
  * arguments. Both append their record after the body has returned, so a call that threw leaves nothing in the journal.
  *
- * <p>A call on an object that is not durable, or not yet, is only a checkpointed call. So is one within an atomic
- * unit, which commits as a whole. Thread-safe.
+ * <p>A call on an object that is not durable, or not yet, is only a checkpointed call. So is one within an atomic unit,
+ * which commits as a whole. Thread-safe.
+ *
+ * <p>{@link #begin} sends a call to its cluster, or else continues with {@link #open(Object)}. A synchronized method
+ * enters by {@link #openWithMonitor} instead. Both lead to {@code openScope}, which locks the object, and then to the
+ * private {@code open}, which chooses the implementation.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -82,21 +85,21 @@ public final class JournalGate {
     public JournaledCall begin(Object self) {
         JournalOwner owner = OrderedCalls.isUsed() ? JournalOwner.of(self) : null;
         OrderedCalls ordered = owner == null ? null : owner.ordered();
-        // The body runs here unless the object is in a cluster. It also does if this thread is already in a command on
-        // the object, which means that it is applying a call that the cluster has ordered.
-        if (owner == null
-                || ordered == null
-                || owner.journal() == CurrentCall.ofThread().journal()) {
+        if (owner == null || ordered == null) { // The object is in no cluster.
             return open(self);
         }
-        WorkflowBody.refuse(gate);
+        if (owner.journal() == CurrentCall.journalOfThread()) { // This thread applies a call that the cluster ordered.
+            return open(self);
+        }
+        WorkflowBody.refuse(gate); // Throws only within the body of a workflow.
         return CommandCall.ordered(
                 gate.open(/* self= */ null, /* arguments= */ null), // Locks nothing: the body does not run here.
                 ordered.begin(self, method(owner.journal().methods())));
     }
 
     /**
-     * Opens a call. Code that was woven by earlier releases begins here.
+     * Opens a call whose body runs on this thread. Code that earlier releases have woven calls this method directly,
+     * instead of {@link #begin}.
      *
      * @throws dev.reknit.StateCaptureException if a part cannot be captured
      * @throws dev.reknit.CheckpointDeadlockException if waiting for the object's lock would deadlock
@@ -111,7 +114,7 @@ public final class JournalGate {
      * Locks the object and opens a scope. If {@code waits} is false, the call leaves its wait to {@link #awaitSafe}.
      */
     private JournaledCall openScope(Object self, boolean waits) {
-        WorkflowBody.refuse(gate);
+        WorkflowBody.refuse(gate); // Throws only within the body of a workflow.
         UndoLog enclosingLog = UndoLog.current();
         if (enclosingLog != null && getsOwnRecord(self, enclosingLog)) {
             enclosingLog.beforeRepeatable(); // Makes the open scopes report their changes so far.
@@ -174,20 +177,22 @@ public final class JournalGate {
         EffectLogging effects = owner.effects();
         // What logs the enclosing journaled call, if there is one: an EffectLogging, or a Journal for a command.
         Object enclosing = log.redo() != null ? log.redo() : CurrentCall.journalOfThread();
-        if (enclosing == journal || (enclosing == null && effects == null)) {
-            // This is a new command, a nested one or a replay, which enters the journal before it invokes the method.
-            // So an object that logs effects also takes this path while it replays older commands.
+        if (enclosing == null) { // The outermost journaled call.
+            return effects == null
+                    ? CommandCall.open(owner, method, scope, log, scopeStart, waits)
+                    : effects.open(method, scope, log, waits);
+        }
+        if (enclosing == journal) {
+            // This is a nested command or a replay, which enters the journal before it invokes the method. So an object
+            // that logs effects also takes this path while it replays older commands.
             return CommandCall.open(owner, method, scope, log, scopeStart, waits);
         }
-        if (enclosing == null) {
-            return Objects.requireNonNull(effects).open(method, scope, log, waits);
+        if (enclosing == effects) { // The enclosing call on this object logs the effects.
+            return new JournaledCall(scope);
         }
-        if (enclosing != effects) {
-            throw new RefusedCallException(
-                    method + " on " + journal + " is called by a journaled call on " + enclosing
-                            + ". The two would commit separately. Call both from an @Atomic method, or make them one durable object");
-        }
-        return new JournaledCall(scope); // The enclosing call on this object logs the effects.
+        throw new RefusedCallException(
+                method + " on " + journal + " is called by a journaled call on " + enclosing
+                        + ". The two would commit separately. Call both from an @Atomic method, or make them one durable object");
     }
 
     private JournaledMethod method(JournaledMethods methods) {
@@ -202,6 +207,9 @@ public final class JournalGate {
     /**
      * One call of a journaled method, for one thread. This class itself only ends the scope, as needed for a call that
      * writes no record of its own.
+     *
+     * <p>It extends {@code Several}, a group of objects in the undo log, because a command puts itself into that log to
+     * report the objects among its arguments.
      */
     public static class JournaledCall extends Several {
         private final Scope scope;

@@ -19,8 +19,13 @@ import org.jspecify.annotations.Nullable;
  * A part is <i>touched</i> if the log itself has found that unwoven code changed it. Guarded by the object's lock.
  *
  * <p>Each of the {@code read} methods has the undo log pass its entries to the overridden methods, which set
- * {@link #foundChange}. A transaction calls those methods directly. Note that {@code table.isChanged} is not a pure
- * query: it also replaces the part's fingerprint, so a comparison finds each change only once.
+ * {@link #foundChange}. A transaction calls those methods directly. {@link #read} is the basic form. The other three
+ * serve a call that is read in several pieces: {@link #readInner} and {@link #readSoFar} remember a change in
+ * {@link #foundEarlier}, and {@link #readOutermost} includes and clears that flag when the call ends.
+ *
+ * <p>The table has a <i>fingerprint</i>, a hash of the contents, of each untracked part that it has numbered.
+ * {@code table.isChanged} compares a part with its fingerprint and also renews that, so each change is found only once.
+ * Its parameter {@code otherwise} is the result if no comparison is possible.
  */
 public final class CallChanges implements ChangedObjects {
     private final ObjectTable table;
@@ -39,12 +44,13 @@ public final class CallChanges implements ChangedObjects {
      */
     private boolean foundEarlier;
 
-    /** Whether the last read has met an object that may belong to another durable object. */
+    /** Whether the last {@link #read} has met an object that may belong to another durable object. */
     private boolean metForeign;
 
     /**
-     * The code that wrote the undo log entries. It determines how copies of untracked parts among the entries are
-     * interpreted.
+     * Determines how the copies of untracked parts in the undo log are interpreted. Only command logging needs more
+     * than {@link #ORDINARY}. It reads the copies before a command's body, to find the changes since the last call.
+     * After the body, it uses the three callbacks to find reasons why a replay might have another effect.
      */
     public interface Source {
         /** A call whose changes are saved as values. */
@@ -55,7 +61,7 @@ public final class CallChanges implements ChangedObjects {
             return true;
         }
 
-        /** Returns whether an object counts as changed if there is no saved version to compare it with. */
+        /** Returns whether an object without a fingerprint counts as changed; not needed if a replay repeats it. */
         default boolean assumesChange() {
             return true;
         }
@@ -147,17 +153,25 @@ public final class CallChanges implements ChangedObjects {
     public void changed(Object object) {
         if (object instanceof Undo) { // An entry whose object is unknown.
             changedAnything();
-        } else if (isOurs(object)) {
+        } else if (isOurs(object)) { // Also notifies the other owners.
             pending.changed().changed(object);
             foundChange = true;
             refreshIfWatchedArgument(object);
             if (isComparedByCalls(object)) {
-                table.isChanged(object, /* otherwise= */ true); // The next comparison starts from these contents.
+                renewFingerprint(object);
             }
         }
     }
 
-    /** Returns whether the next call may compare an object with its fingerprint, which must then be current. */
+    /** Makes the next comparison of a part start from its current contents. */
+    private void renewFingerprint(Object part) {
+        table.isChanged(part, /* otherwise= */ true);
+    }
+
+    /**
+     * Returns whether the next call may compare an object with its fingerprint, which must then be current. A call
+     * compares all untracked parts if they are few and small, and otherwise those that callers have obtained.
+     */
     private boolean isComparedByCalls(Object object) {
         boolean comparesAll = table.compares() && table.comparesLittle();
         return comparesAll || (watchList.hasHandedOut() && !WatchList.isLarge(object));
@@ -202,7 +216,8 @@ public final class CallChanges implements ChangedObjects {
     public void copied(Object object) {
         refreshIfWatchedArgument(object);
         noteIfForeign(object);
-        if (!table.watch(object) && table.isNew(object)) {
+        boolean isWatchedByMark = table.watch(object);
+        if (!isWatchedByMark && table.isNew(object)) { // Untracked, and without a number.
             watchList.addCandidate(object);
         }
         if (table.isChanged(object, /* otherwise= */ source.hasRun())) {
@@ -216,8 +231,10 @@ public final class CallChanges implements ChangedObjects {
 
     @Override
     public void touched(Object part) {
-        table.isChanged(part, /* otherwise= */ true); // The next comparison starts from these contents.
-        if (table.comparesLittle() || !watchList.isEmpty()) {
+        renewFingerprint(part);
+        // Broader than isComparedByCalls: the part may also be a watched argument.
+        boolean mayBeComparedNext = table.comparesLittle() || !watchList.isEmpty();
+        if (mayBeComparedNext) {
             source.touchedCompared(part);
         }
         changed(part);
@@ -248,8 +265,9 @@ public final class CallChanges implements ChangedObjects {
     }
 
     /**
-     * Returns whether a changed object may be a part of this state. Also notifies the other durable objects that may
-     * contain the part, since their own calls do not see the change.
+     * Routes a change to every durable object that may contain the changed object, and returns whether the caller has
+     * to add it to the changes of this one. The others are notified, since their own calls do not see the change. A
+     * part that this state shares with its present owner is queued for a search, and counts as a change.
      */
     private boolean isOurs(Object object) {
         noteIfForeign(object);

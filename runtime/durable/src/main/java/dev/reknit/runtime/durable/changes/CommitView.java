@@ -74,7 +74,7 @@ public interface CommitView {
 
     WatchList watchList();
 
-    CallChanges calls();
+    CallChanges callChanges();
 
     StateParts parts();
 }

@@ -47,10 +47,16 @@ public final class ForeignChanges {
     /** The thread that is applying a record, whose writes are not tracked; null if there is none. */
     private @Nullable Thread applying;
 
-    /** Set by {@link #observe}, and cleared by {@link #forgetParts}. */
+    /**
+     * Lets a shared object learn of new parts without searching its state again. Set by {@link #observe}, and cleared
+     * by {@link #forgetParts}.
+     */
     private @Nullable Consumer<Object> observer;
 
-    /** The journal position from which all states mean the same part by the same number. */
+    /**
+     * The journal position from which all states mean the same part by the same number. Each file and whole record
+     * passes it on. One that was written without it may have reused numbers, so the range starts again there.
+     */
     private long uniqueSince;
 
     /** The highest number of a part in any record or file, including those that may never be committed. */
@@ -73,9 +79,13 @@ public final class ForeignChanges {
 
     // ---- applying records in place
 
-    /** Returns whether the object is exactly as it was saved, and its classes allow records to be applied in place. */
+    /**
+     * Returns whether the object is exactly as it was saved, and its classes allow records to be applied in place. This
+     * runs the change detection, so any unsaved changes are pending afterwards.
+     */
     public boolean canApply() {
-        state.adoptWrittenFile();
+        state.adoptWrittenFile(); // A file that was written meanwhile is the saved state now.
+        // The watch list is suspended because the parts that the comparison reads are not handed to a caller.
         return state.hasCheckpoint() && patch.isPossible() && state.watchList().suspend(this::isUnchanged);
     }
 
@@ -86,6 +96,7 @@ public final class ForeignChanges {
      * is reported as appended at the baseline's own position, which clears the false reports.
      */
     private boolean isUnchanged() {
+        // Untracked parts report no writes, so compare as many of them as a call would.
         boolean unused = state.compareBeforeCall();
         state.compareIfSmall();
         if (!pending.hasUnlogged() && !pending.mayHaveNewParts()) {
@@ -122,6 +133,7 @@ public final class ForeignChanges {
             throw new StateReadException("The record at position " + position + " does not build on the live state");
         }
         runUntracked(() -> patch.apply(section.root(), section::forEach, returned, this::patched));
+        // The last file lacks these changes. They are not listed part by part, so the next file has the whole state.
         pending.forgetLoggedParts();
         pending.markFileStale();
         pending.baseline().logged(position);
@@ -173,7 +185,10 @@ public final class ForeignChanges {
         committedPosition = Math.max(committedPosition, state.object().log().last());
     }
 
-    /** Returns whether the committed numbers of an earlier state of the same journal mean the same parts here. */
+    /**
+     * Returns whether the committed numbers of an earlier state of the same journal mean the same parts here. They do
+     * if that state is not older than {@link #uniqueSince}.
+     */
     public boolean continuesNumbersOf(ForeignChanges earlier) {
         return uniqueSince <= earlier.committedPosition;
     }
@@ -183,6 +198,8 @@ public final class ForeignChanges {
         ObjectTable table = state.table();
         Map<Long, Object> objects = patch.takeObjects(highestCommitted);
         objects.forEach((number, part) -> {
+            // A reload overwrites an instance of an unwoven class only if an earlier load has created it. Withdraw that
+            // permission if another durable object may hold the instance by now.
             if (table.wasDecoded(number) && !state.parts().isOnlyOwner(part)) {
                 table.reloaded().removeDecoded(number);
             }

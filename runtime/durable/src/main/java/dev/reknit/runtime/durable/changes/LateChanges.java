@@ -13,11 +13,15 @@ import java.util.function.Predicate;
 /**
  * Finds and reports the <i>late</i> changes of one durable object: writes to untracked parts that the {@link WatchList}
  * has evicted or never had, and that calls therefore do not compare. A background comparison finds them, in steps, or
- * else a checkpoint. Both pass them to a {@link #reporter}. Guarded by the object's lock.
+ * else a checkpoint. Both pass them to a {@link #reporter}, which warns the developer. Guarded by the object's
+ * lock.
  */
 final class LateChanges {
     /** The number of parts that a background comparison reads while calls wait. */
     private static final int PARTS_PER_STEP = 1 << 10;
+
+    /** Where a comparison begins. Its first step then compares nothing, and gets the size of the table in return. */
+    private static final int BEYOND_TABLE = Integer.MAX_VALUE;
 
     /** Limits the warnings, since each one searches the whole state. */
     private static final int MAX_REPORTS = 3;
@@ -49,23 +53,29 @@ final class LateChanges {
      * recorded, so the steps cover all untracked parts of the table, from its end downwards.
      */
     boolean compareStep(PendingChanges pending) {
-        int end = uncomparedBelow == 0 ? Integer.MAX_VALUE : uncomparedBelow;
+        int end = isComparing() ? uncomparedBelow : BEYOND_TABLE;
+        // This is the reporter() of this class, unless the state is so small that each call compares all parts.
         Consumer<Object> warnIfUnwatched = watchList.lateChangeReporter();
-        // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
-        // report would be costly, or would make other copies of the object appear to differ.
+        // The fingerprint of a part that calls have changed may predate their change, and so cause a false report. That
+        // normally only saves the part again. The next checkpoint has the part anyway, so it is skipped if saving it
+        // is expensive, or if the report would make a replay or another copy of the object appear to differ.
         boolean isReplayedOrCopied = binding.mode().replaysCalls()
                 || binding.object().isMovable()
                 || binding.object().hasReplicas();
         Predicate<Object> skipped =
                 part -> (isReplayedOrCopied || WatchList.isLarge(part)) && pending.isChangedSinceFile(part);
         uncomparedBelow = table.compareRange(Math.max(0, end - PARTS_PER_STEP), end, skipped, part -> {
-            // No warning for an array that is known to have changed: its fingerprint may just be outdated.
-            if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
+            if (!mayHaveOutdatedFingerprint(part, pending)) {
                 warnIfUnwatched.accept(part);
             }
             pending.foundOutside(part);
         });
         return isComparing();
+    }
+
+    /** A call that writes an element of an array only flags its fingerprint as outdated, to avoid reading the array. */
+    private static boolean mayHaveOutdatedFingerprint(Object part, PendingChanges pending) {
+        return pending.isChangedSinceFile(part) && part.getClass().isArray();
     }
 
     // ---- warnings
@@ -85,6 +95,7 @@ final class LateChanges {
         @Override
         public void accept(Object part) {
             CommitView state = CommitView.of(table.keeper());
+            // A change is not late if a running call on another object uses the part, since that call will report it.
             if (reports == MAX_REPORTS || (state != null && state.parts().isUsedWithoutLock(part))) {
                 return;
             }

@@ -14,27 +14,38 @@ import org.jspecify.annotations.Nullable;
  * how far they have been saved. All detection mechanisms report here. A changed part moves through these sets:
  *
  * <pre>
- *            committed                takeForFile
- *  changed ------------&gt; logged ------------------------&gt; in a file
- *     |    takeForFile                fileAdopted             ^
- *     +----------------&gt; underWay ----------------------------+
+ *             committed                      takeForFile
+ *   changed ------------&gt; onlyInJournal -----------------&gt; in a file
+ *      |    takeForFile                      fileAdopted       ^
+ *      +----------------&gt; onlyInFile --------------------------+
  * </pre>
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>{@code changed} and {@code underWay} have all known changes since the {@link Baseline}. A journal record has
- *       both.
- *   <li>{@code changed} and {@code logged} have all known changes since the last file was encoded. The next file has
- *       both, since files build on files alone.
- *   <li>{@code underWay} is empty unless a file has changes that the journal lacks, and is not known to be durable.
+ *   <li>{@code changed} and {@code onlyInFile} have all known changes since the {@link Baseline}, the last saved state.
+ *       The next journal record is encoded from these two sets.
+ *   <li>{@code changed} and {@code onlyInJournal} have all known changes since the last file was encoded. The next file
+ *       is encoded from these two sets, since files build on files alone.
+ *   <li>{@code onlyInFile} is empty unless a file has changes that the journal lacks, and is not known to be durable.
  *   <li>After a failed write, all parts that it had are {@code changed} again, or count as never saved.
  *   <li>If changes are not known, a set stands for all parts, and the whole state is written.
  * </ul>
  *
- * <p>Two flags can be read without the lock. {@link #lastFile} says whether a checkpoint file is needed.
- * {@link #unlogged} says whether a crash would lose a change: {@link #markUnlogged} sets it, and a record
- * ({@link #committed}) or a durable file ({@link #takeForFile}, then {@link #fileAdopted}) clears it.
+ * <p>Two flags can be read without the lock. The file is <i>stale</i> ({@link #lastFile}) if a checkpoint is needed. A
+ * change is <i>unlogged</i> ({@link #unlogged}) if a crash would lose it, because neither a record nor a durable file
+ * has it. The main reports differ as follows:
+ *
+ * <table class="striped">
+ *    <caption>Reports</caption>
+ *    <tr><th>method</th><th>adds to {@code changed}</th><th>marks as stale</th><th>marks as unlogged</th></tr>
+ *    <tr><td>{@code found}, {@code restored}</td><td>the given parts</td><td>yes</td><td>yes</td></tr>
+ *    <tr><td>{@code replaced}</td><td>all parts</td><td>yes</td><td>yes</td></tr>
+ *    <tr><td>{@code changedAnything}</td><td>all parts</td><td>no</td><td>no</td></tr>
+ *    <tr><td>{@code markUnlogged}</td><td>nothing</td><td>yes</td><td>yes</td></tr>
+ *    <tr><td>{@code markPossiblyUnlogged}</td><td>nothing</td><td>no</td><td>yes</td></tr>
+ *    <tr><td>{@code markFileStale}, {@code changedInUnit}</td><td>nothing</td><td>yes</td><td>no</td></tr>
+ * </table>
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
@@ -63,7 +74,11 @@ public final class PendingChanges {
     private final Keeper keeper;
     private final StateBinding binding;
     private final Baseline baseline = new Baseline();
+
+    /** The queue through which threads without the lock report; {@link #drainOutsideWrites} empties it. */
     private final OutsideWrites outsideWrites = new OutsideWrites();
+
+    /** Learns of the changes that the replicas of the object, if it has any, have not made too. */
     private final ReplicaDrift drift = new ReplicaDrift();
 
     /** The method {@link #found(Object)}. This callback and the next two are fields, to avoid allocations. */
@@ -79,10 +94,10 @@ public final class PendingChanges {
     private ChangedParts changed = ChangedParts.everything();
 
     /** The changes that are in the journal, but not yet in a checkpoint file. */
-    private ChangedParts logged = ChangedParts.nothing();
+    private ChangedParts onlyInJournal = ChangedParts.nothing();
 
     /** The changes that are only in the checkpoint file that is being written. */
-    private ChangedParts underWay = ChangedParts.nothing();
+    private ChangedParts onlyInFile = ChangedParts.nothing();
 
     private volatile Unlogged unlogged = Unlogged.NONE;
     private volatile LastFile lastFile = LastFile.CURRENT;
@@ -160,7 +175,7 @@ public final class PendingChanges {
         markUnlogged();
     }
 
-    /** Notes that an atomic unit has changed the state. */
+    /** Notes that a transaction has changed the state. Its commit follows, so the change is not unlogged. */
     public void changedInUnit() {
         drift.markDiverged();
         markFileStale();
@@ -168,7 +183,8 @@ public final class PendingChanges {
 
     /** Notes that a call on another object has rolled back changes of this one. Called by any thread. */
     public void rolledBack() {
-        if (baseline.isProvisional()) { // The saved state may contain those changes.
+        // The baseline is provisional if it was saved while that call was running, and so may contain its changes.
+        if (baseline.isProvisional()) {
             outsideWrites.addUnknown();
         }
     }
@@ -201,11 +217,11 @@ public final class PendingChanges {
     }
 
     /**
-     * Notes that a part is unchanged since it was last encoded. If it was last encoded for the file that is being
-     * written, that file may contain a change that nothing has detected.
+     * Notes that a comparison has found no difference in a part. That proves nothing about the journal if the part is
+     * in the file that is being written: its fingerprint is as new as that file, so it may hide an unlogged change.
      */
     void foundUnchanged(Object part) {
-        if (underWay.has(part)) {
+        if (onlyInFile.has(part)) {
             UNLOGGED.compareAndSet(this, Unlogged.NONE, Unlogged.IN_PENDING_FILE);
         }
     }
@@ -219,7 +235,7 @@ public final class PendingChanges {
 
     /** Returns whether the state may have parts that were never saved. */
     public boolean mayHaveNewParts() {
-        return !changed.isEmpty() || !underWay.isEmpty() || !outsideWrites.isEmpty();
+        return !changed.isEmpty() || !onlyInFile.isEmpty() || !outsideWrites.isEmpty();
     }
 
     /** Returns whether a change is known since the last file was encoded. Called by any thread. */
@@ -234,12 +250,13 @@ public final class PendingChanges {
 
     /** Returns whether a checkpoint is known to be needed, and will contain the given part. */
     boolean isKnownToBeChanged(Object part) {
+        // Before the first save, the set stands for all parts even if nothing has changed.
         return (isFileStale() || baseline.isSaved()) && changed.has(part);
     }
 
     /** Returns whether a part is known to have changed since the last file was encoded. */
     boolean isChangedSinceFile(Object part) {
-        return changed.has(part) || logged.has(part);
+        return changed.has(part) || onlyInJournal.has(part);
     }
 
     /** Returns the changes that are not saved anywhere yet. */
@@ -248,13 +265,13 @@ public final class PendingChanges {
     }
 
     /** Returns the changes that are in the journal, but not yet in a checkpoint file. */
-    ChangedParts logged() {
-        return logged;
+    ChangedParts onlyInJournal() {
+        return onlyInJournal;
     }
 
     /** Returns the changes that are only in the file that is being written. */
-    public ChangedParts underWay() {
-        return underWay;
+    public ChangedParts onlyInFile() {
+        return onlyInFile;
     }
 
     public Baseline baseline() {
@@ -276,19 +293,19 @@ public final class PendingChanges {
         baseline.moveTo(position);
         changed = ChangedParts.nothing();
         if (inJournal) {
-            logged = ChangedParts.everything();
+            onlyInJournal = ChangedParts.everything();
         }
     }
 
-    /** Notes that the journal does contain the changes that were marked as being only in memory. */
+    /** Withdraws {@link #markPossiblyUnlogged}, because the journal turns out to have all changes. */
     void forgetUnlogged() {
         UNLOGGED.compareAndSet(this, Unlogged.IN_MEMORY, Unlogged.NONE);
     }
 
-    /** Stops listing the logged parts, so that the next file has the whole state. */
+    /** Stops listing the parts that are only in the journal, so that the next file has the whole state. */
     void forgetLoggedParts() {
-        if (logged.isKnown()) {
-            logged = ChangedParts.everything();
+        if (onlyInJournal.isKnown()) {
+            onlyInJournal = ChangedParts.everything();
         }
     }
 
@@ -297,12 +314,12 @@ public final class PendingChanges {
      * encoded for that record.
      */
     void committed(List<Object> encoded) {
-        logged.add(changed);
-        logged.add(encoded);
+        onlyInJournal.add(changed);
+        onlyInJournal.add(encoded);
         changed.clear();
-        if (!underWay.isEmpty()) {
+        if (!onlyInFile.isEmpty()) {
             // Replaced instead of cleared, because the task that writes the file may hold the same set.
-            underWay = ChangedParts.nothing();
+            onlyInFile = ChangedParts.nothing();
         }
         if (unlogged != Unlogged.NONE) {
             unlogged = Unlogged.NONE;
@@ -312,9 +329,9 @@ public final class PendingChanges {
 
     /** Returns the changes since the last file, and starts to collect those for the file after this one. */
     ChangedParts takeForFile() {
-        ChangedParts taken = logged.merge(changed);
-        underWay = changed;
-        logged = ChangedParts.nothing();
+        ChangedParts taken = onlyInJournal.merge(changed);
+        onlyInFile = changed;
+        onlyInJournal = ChangedParts.nothing();
         changed = ChangedParts.nothing();
         // The changes that were only in memory are in this file now.
         unlogged = unlogged == Unlogged.IN_MEMORY ? Unlogged.IN_PENDING_FILE : Unlogged.NONE;
@@ -325,13 +342,13 @@ public final class PendingChanges {
     }
 
     /** Notes that the file that is being written contains the whole state. */
-    void allUnderWay() {
-        underWay = ChangedParts.everything();
+    void allInFile() {
+        onlyInFile = ChangedParts.everything();
     }
 
     /** Notes that the file that was being written is now durable. */
     void fileAdopted() {
-        underWay = ChangedParts.nothing();
+        onlyInFile = ChangedParts.nothing();
         UNLOGGED.compareAndSet(this, Unlogged.IN_PENDING_FILE, Unlogged.NONE);
     }
 
@@ -339,7 +356,7 @@ public final class PendingChanges {
     void fileFailed(ChangedParts taken, List<Object> encoded) {
         changed.add(taken);
         changed.add(encoded);
-        underWay = ChangedParts.nothing();
+        onlyInFile = ChangedParts.nothing();
         UNLOGGED.compareAndSet(this, Unlogged.IN_PENDING_FILE, Unlogged.IN_MEMORY);
         markFileStale();
     }

@@ -9,10 +9,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the last journal record and checkpoint file of an object until their bytes have been
- * {@linkplain SecondLook compared} with the live {@linkplain dev.reknit.runtime.durable parts}. Tracking of a part
- * starts when it is encoded, so both the barrier and the encoding can miss a write that another thread makes at that
- * moment. Guarded by the object's lock, unless stated otherwise.
+ * Verifies the last journal record and checkpoint file of an object: compares their bytes with the live
+ * {@linkplain dev.reknit.runtime.durable parts}. This closes a race. If another thread writes a new part just as it is
+ * encoded, the write can come too late for the bytes, and too early for the tracking that the encoding starts.
+ *
+ * <p>A {@link SecondLook} makes the comparison. Its {@code lookAtKeys} compares the entries of maps and sets that were
+ * saved one by one; those that differ always go straight to the {@link PendingChanges}. Its {@code goOn} compares whole
+ * parts; those that differ go to the caller's consumer {@code found}. That is {@code pending.found} if a save follows
+ * anyway, or {@code pending.foundOutside}, which also arranges a save.
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class PendingVerifications {
     private final PendingChanges pending;
@@ -23,6 +29,7 @@ final class PendingVerifications {
     /** The check of the last journal record, which completes before the next record is encoded. */
     private @Nullable SecondLook ofRecord;
 
+    /** The check of the last file, which proceeds in steps because a file can be large. */
     private volatile @Nullable SecondLook ofFile;
 
     PendingVerifications(PendingChanges pending, StateBinding binding) {
@@ -47,7 +54,7 @@ final class PendingVerifications {
     }
 
     /**
-     * Verifies the last record and up to a number of bytes of the last file, and notifies the listener of differences.
+     * Verifies the last record and up to a number of bytes of the last file, and arranges a save if they differ.
      *
      * @return whether nothing is left to verify
      */
@@ -62,37 +69,40 @@ final class PendingVerifications {
         SecondLook comparison = ofRecord;
         if (comparison != null) {
             ofRecord = null;
-            if (Verification.allowsFallbacks(binding.object().store().environment())) {
-                comparison.lookAtKeys(foundKey); // Compares the map and set entries that were encoded one by one.
-                comparison.goOn(Long.MAX_VALUE, isKnownChanged, found);
-            } else {
+            boolean isStrict =
+                    !Verification.allowsFallbacks(binding.object().store().environment());
+            if (isStrict) {
                 verifyUntracked(comparison, found);
+            } else {
+                comparison.lookAtKeys(foundKey);
+                comparison.goOn(/* bytes= */ Long.MAX_VALUE, isKnownChanged, found);
             }
         }
     }
 
     /**
-     * Verifies only the untracked parts. Used with {@code reknit/verify=strict}, which has to expose a missing write
-     * barrier; comparing a tracked part here would save the write, and so hide that defect.
+     * Verifies only the untracked parts. The mode {@code reknit/verify=strict} checks each commit to expose a
+     * missing write barrier. Reporting a tracked part here would save the write, and so hide that defect.
      */
     private void verifyUntracked(SecondLook comparison, Consumer<Object> found) {
-        comparison.lookAtKeys((collection, key) -> {});
-        comparison.goOn(Long.MAX_VALUE, isKnownChanged, each -> {
-            if (CopyRules.isCopied(each)) {
-                found.accept(each);
-            }
-        });
+        comparison.lookAtKeys((collection, key) -> {}); // Discards the entries, since their collections are tracked.
+        comparison.goOn(
+                /* bytes= */ Long.MAX_VALUE, isKnownChanged, each -> {
+                    if (CopyRules.isCopied(each)) { // The part is untracked.
+                        found.accept(each);
+                    }
+                });
     }
 
     /**
-     * Passes the parts that differ from the last file to a consumer, except the parts that have been written to the
-     * journal since.
+     * Passes the parts that differ from the last file to a consumer. Skips those that are known to have changed since
+     * the file was encoded, as they are expected to differ.
      */
     void verifyFile(long bytes, Consumer<Object> found) {
         SecondLook comparison = ofFile;
         if (comparison != null) {
             comparison.lookAtKeys((collection, key) -> {
-                if (!pending.logged().has(collection, key)) {
+                if (!pending.onlyInJournal().has(collection, key)) {
                     pending.found(collection, key);
                 }
             });

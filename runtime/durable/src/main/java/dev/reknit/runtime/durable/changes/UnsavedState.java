@@ -24,18 +24,21 @@ import org.jspecify.annotations.Nullable;
  * The changes of one durable object that its store does not have yet. This class runs the detection mechanisms of the
  * package in the right order, and encodes the {@link PendingChanges} that they find.
  *
- * <p>Writes to tracked parts are reported by the undo log, or to the {@code written} methods. Untracked parts must be
- * compared with their fingerprints in the {@link #table}: {@code compares()} says that there are such parts, and
- * {@code comparesLittle()} that every call can afford to compare them all. Otherwise a call normally compares only the
- * {@link WatchList}. A difference goes to {@code pending.found} if a save follows anyway, or else to
- * {@code pending.foundOutside}, which also arranges a save. To <i>verify</i> a record or file is to compare its bytes
- * with the live parts later. An <i>audit</i> compares the tracked parts too, to find writes by reflection.
+ * <p>The {@link #table} numbers the parts. Writes to tracked parts are reported by the undo log, or to the
+ * {@code written} methods. Untracked parts must be compared with their fingerprints in the table. A difference goes to
+ * {@code pending.found} if a save follows anyway, or else to {@code pending.foundOutside}, which also arranges a save.
+ * To <i>verify</i> a record or file is to compare its bytes with the live parts later. An <i>audit</i> compares the
+ * tracked parts too, to find writes by reflection.
+ *
+ * <p>The <i>baseline</i> is the last saved state, on which the next record builds; it is <i>constructed</i> while the
+ * store has nothing of the object. A change is <i>unlogged</i> if a crash would lose it, and the last file is
+ * <i>stale</i> if it lacks a change. A set of changes that is not <i>known</i> stands for the whole state.
  *
  * <p>The object's journal owns this state, and guards it by the object's lock, unless stated otherwise. The steps are:
  *
  * <ol>
- *   <li>After recovery, {@link #resumeAt} sets the {@link Baseline}, the last saved state, if the next save can be
- *       incremental. {@link #startTracking} follows.
+ *   <li>After recovery, {@link #resumeAt} sets the {@link Baseline}, if the next save can be incremental.
+ *       {@link #startTracking} follows.
  *   <li>A call that logs effects runs {@link #collect} after its body. A command runs {@link #compareBeforeCall} before
  *       its body, since its replay must start from the same state. A transaction uses the {@link CommitView}.
  *   <li>A record takes {@link #encodeRecord}, then {@link #recordAppended} or {@link #recordFailed}, under one hold of
@@ -53,7 +56,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     private final ObjectTable table = new ObjectTable(this);
     private final PendingChanges pending;
     private final WatchList watchList;
-    private final CallChanges calls;
+    private final CallChanges callChanges;
     private final DurableParts parts;
     private final PendingVerifications verifications;
     private final ReflectedWrites reflected;
@@ -84,7 +87,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         binding = new StateBinding(object, mode, listener);
         pending = new PendingChanges(table.keeper(), binding);
         watchList = new WatchList(table, binding);
-        calls = new CallChanges(table, pending, watchList);
+        callChanges = new CallChanges(table, pending, watchList);
         parts = new DurableParts(table, pending, binding, watchList);
         verifications = new PendingVerifications(pending, binding);
         reflected = new ReflectedWrites(table, pending, verifications, watchList, binding);
@@ -112,7 +115,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         table.lookAtNew(); // Takes the first fingerprints.
     }
 
-    /** Starts tracking the unsaved parts by encoding them. The encoded bytes are discarded. */
+    /**
+     * Starts tracking the unsaved parts. Only an encoding finds and numbers parts, so this runs one and discards the
+     * bytes. The table then takes those parts for saved, which has to be undone.
+     */
     private void trackUnsaved(Object self) {
         long last = table.last();
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
@@ -124,7 +130,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         if (!hasCheckpoint()) {
             table.beginAnew(); // Marks all parts as unsaved again.
-            encoding.written().forEach(table::expect); // Takes the fingerprints of the woven ones.
+            encoding.written().forEach(table::expect); // Takes the fingerprints that an audit compares with.
         } else {
             table.forget(encoding.written(), last); // Marks the newly numbered parts as unsaved again.
         }
@@ -235,7 +241,16 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         return Verification.allowsFallbacks(object().store().environment());
     }
 
-    // ---- comparisons
+    // ---- comparisons of untracked parts
+    //
+    // They differ in when they run and in what they can afford:
+    //   compareIfSmall      before a call         all untracked parts, if table.comparesLittle(): they are few and
+    // small
+    //   compareBeforeCall   before a call         the watch list, which has the parts that callers have recently held
+    //   compareAfterCall    before a commit       both of the above
+    //   compareWhileIdle    on a timer            the watch list
+    //   compareEvictedStep  on a timer, in steps  all untracked parts, once the watch list has had to evict one
+    // A held object that has no number cannot be compared. It may be a new part, which only an encoding shows.
 
     @Override
     public boolean betweenCalls(BooleanSupplier action) {
@@ -244,7 +259,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
-        calls.read(CallChanges.Source.ORDINARY, log, from);
+        callChanges.read(CallChanges.Source.ORDINARY, log, from);
         // Verify the record first, because that takes the fingerprints that are compared next.
         verifications.verifyRecord(pending.found);
         compareAfterCall(pending.found);
@@ -261,8 +276,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         watchList.compareArguments(/* byCall= */ true, changed);
         watchList.scheduleIfEvicted();
-        // True if a caller holds an unknown object that may be a new part.
-        return watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, changed) && pending.mayHaveNewParts();
+        boolean holdsUnnumbered = watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, changed);
+        return holdsUnnumbered && pending.mayHaveNewParts();
     }
 
     /** Compares all untracked parts if they are few and small, and notifies the listener of changes. */
@@ -273,15 +288,14 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     private void compareAllIfSmall(Consumer<Object> changed) {
         if (table.compares() && table.comparesLittle()) {
-            table.compareBeforeCall(changed);
+            table.compareBeforeCall(changed); // Skips unsaveable parts, which suits the end of a call too.
         }
     }
 
     /**
-     * Finds the changes that were made since the last call, using only the comparisons that are cheap enough to precede
-     * a call, and notifies the listener.
+     * Finds the changes since the last call that are cheap to find, and notifies the listener.
      *
-     * @return whether a caller holds an object that may be a new part
+     * @return whether a caller holds an unnumbered object, which may be a new part
      */
     public boolean compareBeforeCall() {
         assert object().isLocked();
@@ -292,11 +306,12 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     private boolean compareHandedOutBeforeCall() {
-        boolean anyNew = watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, pending.foundOutside);
-        if (anyNew) {
+        boolean holdsUnnumbered =
+                watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, pending.foundOutside);
+        if (holdsUnnumbered) {
             pending.markPossiblyUnlogged();
         }
-        return anyNew;
+        return holdsUnnumbered;
     }
 
     @Override
@@ -307,10 +322,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             verifications.verifyRecord(differing::add);
         }
         watchList.compareArguments(/* byCall= */ false, differing::add);
-        boolean anyNew = compareHandedOut(/* byCall= */ false, differing::add);
+        boolean holdsUnnumbered = compareHandedOut(/* byCall= */ false, differing::add);
         differing.forEach(pending.found);
-        // An unknown object can be a part only if the state has changed since it was saved.
-        if (!differing.isEmpty() || (anyNew && pending.mayHaveNewParts())) {
+        // An unnumbered object can be a part only if the state has changed since it was saved.
+        if (!differing.isEmpty() || (holdsUnnumbered && pending.mayHaveNewParts())) {
             pending.markUnlogged();
             binding.listener().changedOutside();
         }
@@ -330,9 +345,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         watchList.forgetEvicted();
     }
 
-    /** As {@link WatchList#compareHandedOut}, against the newest saved state. */
+    /** Compares the parts that callers have obtained, and returns whether one of the held objects is unnumbered. */
     private boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {
-        adoptWrittenFile();
+        adoptWrittenFile(); // The newest saved state counts.
         return watchList.compareHandedOut(byCall, changed, pending::foundUnchanged);
     }
 
@@ -371,7 +386,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             long root = encoding.root(self);
             if (!whole) {
                 boolean keepsOrder = binding.mode().replaysCalls();
-                pending.underWay().writeTo(encoding, keepsOrder);
+                pending.onlyInFile().writeTo(encoding, keepsOrder);
                 pending.changed().writeTo(encoding, keepsOrder);
             } else if (foreign != null && !baseline().isConstructed()) {
                 foreign.reserveNumbers(encoding);
@@ -403,7 +418,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         return !hasCheckpoint()
                 || !pending.changed().isKnown()
-                || !pending.underWay().isKnown();
+                || !pending.onlyInFile().isKnown();
     }
 
     private EncodedCheckpoint beginRecord(boolean whole) {
@@ -423,15 +438,16 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public void recordAppended(EncodedCheckpoint record, long position) {
         assert object().isLocked();
         numberedBefore = Long.MAX_VALUE;
-        if (position != baseline().position()) {
+        boolean hasContents = position != baseline().position();
+        if (hasContents) {
             countAppended(record);
-            if (!baseline().isConstructed()) {
+            if (!baseline().isConstructed()) { // Saving the constructed state is no change that needs a file.
                 pending.markFileStale();
             }
             baseline().logged(position);
         }
-        watchList.clearCandidates();
-        if (volume.exceedsState()) {
+        watchList.clearCandidates(); // The encoding has numbered every new part.
+        if (volume.exceedsState()) { // A full file is now cheaper than listing the changed parts for the next one.
             pending.forgetLoggedParts();
         }
         GraphEncoding encoding = record.encoding();
@@ -439,7 +455,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (foreign != null) {
             foreign.appended(record);
         }
-        encoding.logged();
+        encoding.logged(); // Later records may build on this one.
         if (!encoding.isReusable()) {
             reusable = null;
         }
@@ -464,7 +480,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     private void discardRecord(boolean whole, GraphEncoding encoding) {
         assert object().isLocked();
         numberedBefore = Long.MAX_VALUE;
-        if (whole) {
+        if (whole) { // The encoding has made the table forget which parts the baseline has.
             baseline().detach();
         }
         if (skippedUnreachableShared) {
@@ -525,31 +541,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         adoptWrittenFile();
         gatherOutsideWrites();
-        verifications.verifyFile(Long.MAX_VALUE, pending.found);
-        reflected.beforeFile(last);
-        if (table.compares()) {
-            table.takeOutdated(
-                    array -> { // Arrays without a valid fingerprint count as changed.
-                        pending.changed().changed(array);
-                        pending.markFileStale();
-                    });
-        }
-        boolean writesWholeState = pending.isFileStale() && !pending.changed().isKnown();
-        if (!writesWholeState || table.comparesLittle()) { // Skips a comparison that is both useless and expensive.
-            table.compare(
-                    each -> willBeWritten(each, logsFirst),
-                    watchList.lateChangeReporter().andThen(pending.found));
-        }
+        verifications.verifyFile(/* bytes= */ Long.MAX_VALUE, pending.found); // Whatever finishFileStep has left.
+        reflected.beforeFile(last); // The audit, if one is due.
+        new FileContents(this, verifications).compareUntracked(logsFirst);
         return pending.isFileStale();
-    }
-
-    /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
-    private boolean willBeWritten(Object part, boolean logsFirst) {
-        if (!pending.isFileStale() || !pending.changed().isKnown()) {
-            return false;
-        }
-        boolean isChanged = logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part);
-        return isChanged || pending.underWay().has(part);
     }
 
     @Override
@@ -574,38 +569,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public void encodeFile(
             EncodedCheckpoint file, Object self, @Nullable ChangedParts changes, long base, boolean inJournal) {
         assert object().isLocked();
-        long lastLogged = table.last();
-        GraphEncoding encoding = file.encoding();
-        long root = encoding.root(self);
-        if (changes != null) {
-            changes.writeTo(encoding, /* keepsOrder= */ true);
-        }
-        if (foreign != null) {
-            foreign.fileEncoded(encoding);
-        }
-        encoding.finish();
-        file.finished(root, base);
-        if (changes == null) {
-            volume.stateBytes(file.records().bytes());
-        }
-        verifications.setFile(encoding.look(file.records().objects()));
-        table.lookAtNew(); // Takes the first fingerprints of new parts.
-        if (inJournal) { // A journal record has the same changes.
-            addNumberedAfter(lastLogged, encoding.written());
-        } else if (changes == null) { // A full checkpoint.
-            pending.allUnderWay();
-        } else {
-            pending.underWay().add(encoding.written());
-        }
-    }
-
-    /** Marks the parts that another thread added between the record and the file as changes for the next record. */
-    private void addNumberedAfter(long lastLogged, List<Object> encoded) {
-        if (table.last() > lastLogged) {
-            encoded.stream()
-                    .filter(each -> table.isNumberedAfter(each, lastLogged))
-                    .forEach(pending.changed()::changed);
-        }
+        new FileContents(this, verifications).encode(file, self, changes, base, inJournal, foreign);
     }
 
     @Override
@@ -670,13 +634,14 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     /**
-     * Takes over from the primary's state, which is equal to this one. The two states number their parts differently,
-     * so the whole state is saved next.
+     * Makes this standby's state the successor of the primary's, which is equal to it. The two states number their
+     * parts differently, so nothing that the primary has saved can be built on, and the whole state is saved next.
      */
     public void succeed(UnsavedState primary) {
         assert object().isLocked();
         forgetSaved();
         pending.changedAnything();
+        // The store is still as the primary has left it: it may lack a change, or have no state at all.
         if (primary.pending.hasUnlogged()) {
             pending.markPossiblyUnlogged();
         } else {
@@ -772,8 +737,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public CallChanges calls() {
-        return calls;
+    public CallChanges callChanges() {
+        return callChanges;
     }
 
     @Override

@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A part that a caller has read or received is <i>handed out</i>. An object is <i>known</i> once an encoding has
  * found it in the state, and numbered it. To <i>compare</i> a part is to take a new fingerprint of its contents, and to
- * test that against the last one. The <i>watched</i> flag of a mark is unrelated to this list.
+ * test that against the last one, as {@code table.isChanged} does. The table also answers whether an object is
+ * untracked and mutable ({@code changesUnnoticed}), whether the state has any such parts ({@code compares}), and
+ * whether those are so few that each call compares them all ({@code comparesLittle}).
  *
  * <p>There are three queues, which hold their parts weakly. The next call compares each new entry. Only then does it
  * <i>evict</i> the oldest entries that exceed the limits:
@@ -61,8 +63,8 @@ import org.jspecify.annotations.Nullable;
  *       untracked parts in the background after calls, so a limit only delays the saving of a write.
  * </ol>
  *
- * <p>Two further collections are never compared. {@link #HELD_BY_THREAD} lets a transaction find the owners of the
- * parts that its thread has obtained, and {@link #candidates} has objects that may have become parts.
+ * <p>The last two sections of this class keep objects that are never compared: the parts that each thread has obtained,
+ * by which a transaction finds their owners, and the objects that may have become parts.
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
@@ -127,10 +129,11 @@ public final class WatchList {
     private volatile boolean readDuringCall;
 
     /**
-     * Whether a caller may hold a part that calls do not compare, because it was evicted or is {@linkplain #isLarge
-     * large}. A caller can hold it indefinitely, so only {@link #forgetEvicted} clears this flag.
+     * Whether a caller may hold a part that calls do not compare. Such a part was evicted, or is {@linkplain #isLarge
+     * large} and so counts as evicted from the start. A caller can hold it indefinitely, so only {@link #forgetEvicted}
+     * clears this flag.
      */
-    private volatile boolean hasEvicted;
+    private volatile boolean hasUncomparedParts;
 
     /** Created on demand, so that opening a store and committing do not load the class. */
     private @Nullable LateChanges lateChanges;
@@ -191,14 +194,14 @@ public final class WatchList {
             if (!readDuringCall && lock.isLocked()) {
                 readDuringCall = true;
             }
-            noteHeldByThread(part);
+            noteHeldAndScheduleComparison(part);
         }
     }
 
     /** Adds the result of a call. */
     public void addResult(Object part) {
         addHandedOut(part);
-        noteHeldByThread(part);
+        noteHeldAndScheduleComparison(part);
     }
 
     /** Adds an argument of a journaled call that has ended, if it is untracked: the call may have stored it. */
@@ -207,7 +210,7 @@ public final class WatchList {
             Entry entry = new Entry(argument);
             entry.refresh(argument, table);
             arguments.add(entry);
-            noteHeldByThread(argument);
+            noteHeldAndScheduleComparison(argument);
         }
     }
 
@@ -266,6 +269,7 @@ public final class WatchList {
         if (arguments.isEmpty()) {
             return;
         }
+        // The queue exceeds its limit only by the entries that were added since the last trim. They are not searched.
         Iterator<Entry> all = arguments.iterator();
         for (int i = 0; i < MAX_ARGUMENTS && all.hasNext(); i++) {
             Entry each = all.next();
@@ -309,11 +313,11 @@ public final class WatchList {
         }
         boolean[] anyNew = {false};
         forEachHandedOut(byCall, each -> {
-            if (!table.isKnown(each)) {
+            if (!table.isKnown(each)) { // There is no fingerprint to compare it with.
                 anyNew[0] |= table.changesUnnoticed(each);
             } else if (!withLarge && isLarge(each)) {
                 reportLarge(each);
-                hasEvicted = true;
+                hasUncomparedParts = true;
             } else if (table.isChanged(each, /* otherwise= */ false)) {
                 changed.accept(each);
             } else {
@@ -327,19 +331,20 @@ public final class WatchList {
     }
 
     /**
-     * Visits the handed-out parts, the untracked parts within them, and {@link #contained}, each once. With {@code
-     * trims}, it also applies the limits; a part that it evicts is still visited this time.
+     * Visits the handed-out parts, the untracked parts within them, and {@link #contained}, each once.
+     *
+     * @param trims whether to apply the limits too; an evicted part is still visited this time. The consumer must then
+     *     compare each part that is not large, because only that comparison measures the part
      */
     private void forEachHandedOut(boolean trims, Consumer<Object> to) {
         Set<Object> seen = identitySet();
-        walk(snapshotOfHandedOut(trims, seen), seen, table, to);
+        walk(compactHandedOut(trims, seen), seen, table, to);
         for (Entry each : contained) {
             Object part = each.get();
             if (part != null && seen.add(part)) {
                 to.accept(part);
                 if (trims) {
-                    // The consumer has just compared the part, unless it is large. A large one exceeds the limit.
-                    each.bytes = isLarge(part) ? Integer.MAX_VALUE : table.printedBytes();
+                    each.bytes = bytesOfJustCompared(part);
                 }
             }
         }
@@ -348,8 +353,16 @@ public final class WatchList {
         }
     }
 
-    /** Returns the distinct parts of {@link #handedOut} as they were before trimming, and adds them to an empty set. */
-    private Deque<Object> snapshotOfHandedOut(boolean trims, Set<Object> seen) {
+    /** Returns the size of the part that the table has compared last. A large part was skipped, and exceeds any limit. */
+    private int bytesOfJustCompared(Object part) {
+        return isLarge(part) ? Integer.MAX_VALUE : table.printedBytes();
+    }
+
+    /**
+     * Removes the duplicates from {@link #handedOut}, and with {@code trims} also the entries beyond its limit. Returns
+     * all distinct parts that the queue had, and adds them to the empty set {@code seen}.
+     */
+    private Deque<Object> compactHandedOut(boolean trims, Set<Object> seen) {
         synchronized (handedOut) {
             removeDuplicates(seen);
             Deque<Object> parts = new ArrayDeque<>(handedOut.size());
@@ -383,7 +396,7 @@ public final class WatchList {
         };
         for (Object next = unvisited.poll(); next != null; next = unvisited.poll()) {
             to.accept(next);
-            table.forEachCompared(next, follow);
+            table.forEachCompared(next, follow); // The untracked objects that this one refers to.
         }
     }
 
@@ -466,7 +479,7 @@ public final class WatchList {
         }
     }
 
-    /** Keeps the newest entries that fit into the limits. Evicting a known part sets {@link #hasEvicted}. */
+    /** Keeps the newest entries that fit into the limits. Evicting a known part sets {@link #hasUncomparedParts}. */
     private void trim(Deque<Entry> entries, int maxCount, long maxBytes) {
         int count = 0;
         long bytes = 0;
@@ -476,9 +489,9 @@ public final class WatchList {
                 entries.addFirst(each);
                 count++;
                 bytes += each.bytes;
-            } else if (!hasEvicted) {
+            } else if (!hasUncomparedParts) {
                 Object part = each.get();
-                hasEvicted = part != null && table.isKnown(part);
+                hasUncomparedParts = part != null && table.isKnown(part);
             }
         }
     }
@@ -487,19 +500,19 @@ public final class WatchList {
 
     /** Schedules a background comparison if a part was evicted, unless each call compares all parts anyway. */
     void scheduleIfEvicted() {
-        if (hasEvicted && !table.comparesLittle()) {
+        if (hasUncomparedParts && !table.comparesLittle()) {
             binding.listener().partWatched();
         }
     }
 
     /** Leaves the evicted parts to checkpoints, so that calls no longer schedule a comparison. Needs no lock. */
     void forgetEvicted() {
-        hasEvicted = false;
+        hasUncomparedParts = false;
     }
 
     /** Runs one step of the background comparison, if one is needed or running. Returns whether more steps remain. */
     boolean compareEvictedStep(PendingChanges pending) {
-        boolean hasWork = hasEvicted || (lateChanges != null && lateChanges.isComparing());
+        boolean hasWork = hasUncomparedParts || (lateChanges != null && lateChanges.isComparing());
         return hasWork && lateChanges().compareStep(pending);
     }
 
@@ -534,7 +547,7 @@ public final class WatchList {
     // ---- the parts that this thread holds
 
     /** Adds a part to {@link #HELD_BY_THREAD}, and has the listener schedule a comparison. */
-    private void noteHeldByThread(Object part) {
+    private void noteHeldAndScheduleComparison(Object part) {
         Deque<HeldEntry> held = HELD_BY_THREAD.get();
         if (held == null) {
             held = new ArrayDeque<>();

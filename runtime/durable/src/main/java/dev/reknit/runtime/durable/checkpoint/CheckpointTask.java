@@ -24,6 +24,7 @@ import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +35,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #run} takes the object's lock, unless nothing has changed.
- *   <li>{@link #encodeAndUnlock} takes the pending changes from the state, and encodes them. For a small keyed object,
- *       it may append them to the journal instead, and no file follows.
+ *   <li>{@link #encodeAndUnlock} takes the pending changes from the state, and encodes them. This step sets all the
+ *       fields. For a small keyed object, it may append the changes to the journal instead, and no file follows.
  *   <li>{@link #writeFile} writes the file.
  *   <li>{@link #registerFile} makes it the base of the next file, prunes and merges older ones, and lists it in the
  *       journal.
  * </ol>
  *
  * <p>After a failure, {@link #restoreChanges} makes the taken changes pending again.
+ *
+ * <p>Three reasons alter the steps. {@code ASKED} waits until the result is durable. {@code RELEASED} and
+ * {@code SHUTDOWN} are final, so they also search for writes by reflection. {@code SHUTDOWN} waits only briefly for the
+ * lock, and starts no background work.
  */
 final class CheckpointTask {
     /**
@@ -71,28 +76,37 @@ final class CheckpointTask {
     /** The object's unsaved changes. Obtained again under the lock, since a failover replaces them. */
     private CheckpointView unsaved;
 
-    /** The count of changes that was taken from the object's measures. A failure adds it back. */
-    private long changeCount;
+    // Set by encodeAndUnlock.
 
-    /** The journal position of the state in the file. Recovery applies the records after it. */
-    private long position;
+    /** Whether a {@link LogCheckpoint} has taken the place of the file. If so, the later groups stay unset. */
+    private boolean isLogged;
 
     /** How long this task has held the lock for encoding, while calls waited. */
     private long pauseNanos;
 
-    /** Whether a {@link LogCheckpoint} has taken the place of the file. */
-    private boolean isLogged;
+    // Set by takeChanges.
+
+    /** The count of changes that was taken from the object's measures. A failure adds it back. */
+    private long changeCount;
+
+    /** The changes to write. A failure makes them pending again. */
+    private @Nullable ChangedParts takenChanges;
 
     /** Whether older files may be pruned and merged, because no change in this file can be rolled back any more. */
     private boolean mayPrune;
 
+    // Set by encodeChanges.
+
     /** The file that this one builds on; null for a full checkpoint. */
     private @Nullable StoredCheckpoint base;
 
-    /** The changes to write. This field and the next two are null until the changes have been taken from the state. */
-    private @Nullable ChangedParts takenChanges;
-
     private @Nullable EncodedCheckpoint encoded;
+
+    // Set by encode.
+
+    /** The journal position of the state in the file. Recovery applies the records after it. */
+    private long position;
+
     private @Nullable CheckpointHeader header;
 
     /** Creates a task; with {@code evenIfUnchanged}, it writes a file even if nothing has changed since the last. */
@@ -194,6 +208,7 @@ final class CheckpointTask {
             Object self = Objects.requireNonNull(object.object());
             isLogged = LogCheckpoint.replacesFile(journal, reason, evenIfUnchanged)
                     && LogCheckpoint.write(journal, triggers, pin, isFinalCheckpoint());
+            // The parts that the encoding reads must not count as handed out to a caller.
             return !isLogged && unsaved.watchList().suspend(() -> encode(self));
         } finally {
             pauseNanos = clock.nanoTime() - start;
@@ -202,9 +217,16 @@ final class CheckpointTask {
     }
 
     /**
-     * Encodes the file and its header; returns false if nothing has changed. With {@code logsFirst}, the changes are
-     * committed to the journal before the file gets them, so that recovery can do without a damaged file. The file then
-     * has the position of that record. Otherwise its position is chosen after the encoding.
+     * Encodes the file and its header; returns false if nothing has changed. The file gets one of three positions:
+     *
+     * <ul>
+     *   <li>If the journal backs the files, the changes are committed to it first, so that recovery can do without a
+     *       damaged file. The file has the position of that record.
+     *   <li>Otherwise an archived journal, which must contain every change, gets a copy of the file afterwards. The
+     *       file has the position of that copy.
+     *   <li>Otherwise nothing is appended. The file has the latest known position of the journal, which is valid
+     *       because the locked object has no later record.
+     * </ul>
      */
     private boolean encode(Object self) {
         ObjectLog log = object.log();
@@ -220,7 +242,6 @@ final class CheckpointTask {
         EncodedCheckpoint file = encodeChanges(self, takeChanges(), logsFirst);
         if (!logsFirst) {
             avoidPositionZero(log);
-            // An archived journal must contain every change, so it gets a copy of the file.
             boolean needsCopy = store.storage().isArchived() && store.storage().failure() == null;
             position = needsCopy
                     ? CheckpointAppender.appendCopy(object, file)
@@ -242,25 +263,27 @@ final class CheckpointTask {
     }
 
     /** Encodes an increment or, without a base, the whole state. */
-    private EncodedCheckpoint encodeChanges(Object self, ChangedParts parts, boolean isInJournal) {
+    private EncodedCheckpoint encodeChanges(Object self, ChangedParts parts, boolean logsFirst) {
         journal.beforeEncoding();
         base = chooseBase(parts);
         EncodedCheckpoint file = unsaved.beginFile(/* whole= */ base == null);
         encoded = file;
         if (base == null) {
-            unsaved.encodeFile(file, self, /* changes= */ null, /* base= */ 0, isInJournal);
+            unsaved.encodeFile(file, self, /* changes= */ null, /* base= */ 0, logsFirst);
         } else {
-            unsaved.encodeFile(file, self, parts, base.position(), isInJournal);
+            unsaved.encodeFile(file, self, parts, base.position(), logsFirst);
         }
-        Takeovers.reportShared(journal.forCommit());
-        journal.referred().save(/* inOrder= */ false); // The never-saved durable objects that this state refers to.
+        Takeovers.reportShared(journal.forCommit()); // Warns of new parts that another durable object has too.
+        // Save the never-saved durable objects that this state refers to. The journal's order does not cover a file, so
+        // this waits until they are durable.
+        journal.referred().save(/* inOrder= */ false);
         return file;
     }
 
     /** Returns the file that an increment can build on; null if a full checkpoint is needed. */
     private @Nullable StoredCheckpoint chooseBase(ChangedParts parts) {
         StoredCheckpoint newest = journal.newestFile();
-        if (newest == null || !parts.isKnown()) {
+        if (newest == null || !parts.isKnown()) { // Unknown changes stand for the whole state.
             return null;
         }
         List<StoredCheckpoint> chain = store.checkpointIndex().chain(newest);
@@ -292,7 +315,7 @@ final class CheckpointTask {
         Snapshot snapshot = store.storage().writeSnapshot(position, this::write);
         registerFile(snapshot, clock.nanoTime() - startNanos);
         if (reason != CheckpointReason.SHUTDOWN) {
-            verifyLater(journal);
+            finishFileLater(journal);
             object.extensions().forEach(ObjectExtension::checkpointed);
         }
     }
@@ -364,14 +387,18 @@ final class CheckpointTask {
     }
 
     /**
-     * Schedules the verification of the file, in short steps between calls. A long call ends the verification; the next
-     * checkpoint then completes it.
+     * Schedules the work that follows a file: comparing it with the live parts, and dropping the references to them. It
+     * runs in short steps between calls. A long call ends it; the next checkpoint then completes the comparison.
      */
-    private static void verifyLater(CallJournal journal) {
+    private static void finishFileLater(CallJournal journal) {
         ObjectContext object = journal.object();
         var unused = object.store().writer().submit(() -> {
-            while (journal.betweenCalls(
-                    () -> object.isReady() && journal.forCheckpoint().finishFileStep())) {}
+            BooleanSupplier step =
+                    () -> object.isReady() && journal.forCheckpoint().finishFileStep();
+            boolean continues = true;
+            while (continues) {
+                continues = journal.betweenCalls(step);
+            }
         });
     }
 

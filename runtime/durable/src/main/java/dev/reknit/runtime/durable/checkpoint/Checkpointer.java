@@ -18,8 +18,12 @@ import org.jspecify.annotations.Nullable;
  * {@link UnsavedPin} (an idle object with unlogged changes), or by the layers above. A {@link CheckpointTask} writes
  * it.
  *
- * <p>While the object has changes that the store lacks, the pin or a trigger keeps it reachable. Thread-safe, unless
- * stated otherwise.
+ * <p>While the object has changes that the store lacks, the pin or a trigger keeps it reachable. The pin also does so
+ * while a caller holds an untracked part, such as an array, which cannot report a write. It <i>compares</i> such a
+ * <i>watched</i> part a few seconds later.
+ *
+ * <p>This class is the listener of change detection, which may not depend on the layers above it, and so forwards some
+ * notifications. Thread-safe, unless stated otherwise.
  */
 public final class Checkpointer implements ChangeListener, CheckpointRequests {
     /** Recovering a released object takes negligible time if it reads at most this many journal records. */
@@ -61,6 +65,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     /** Notes that a call has changed the object. The caller holds its lock. */
     public void changedByCall() {
         boolean isUnlogged = journal.forCheckpoint().pending().hasUnlogged();
+        // Both count one change. The second counter is for changes that the journal has, and is cheaper.
         if (isUnlogged) {
             object.measures().changed();
         } else {
@@ -74,7 +79,10 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
     }
 
-    /** Notes that an atomic unit has committed a change. The caller holds the object's lock. */
+    /**
+     * Notes that a transaction has committed a change. Unlike a call, a transaction can change only an object that is
+     * ready. The caller holds the object's lock.
+     */
     public void changedByUnit() {
         assert object.isLocked();
         object.measures().changed();
@@ -123,14 +131,19 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     @Override
     public void rolledBackByAnother() {
+        // The store may have changes that were just rolled back.
         journal.commitRestoredParts();
     }
 
     @Override
     public void checkpointNeeded() {
+        // As for an idle object, the changes only have to be saved, so a journal record may replace the file.
         var unused = request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false);
     }
 
+    /**
+     * Returns whether the object is saved in the journal and in shared files, the packs, and has no files of its own.
+     */
     @Override
     public boolean isPacked() {
         return LogCheckpoint.isPacked(journal);
@@ -177,6 +190,10 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         };
     }
 
+    /**
+     * Returns whether the last requested checkpoint is still pending, so that a caller can wait for it. Always false on
+     * the checkpoint writer, which cannot wait for its own task.
+     */
     @Override
     public boolean isRequested() {
         CompletableFuture<?> last = requested;
@@ -239,7 +256,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         return pin.saveNow();
     }
 
-    /** Sets a listener for each change, and for each untracked part that is handed out. */
+    /** Sets a listener for each change, and for each watched part. The cache of keyed objects learns of uses by it. */
     public void onUse(Runnable listener) {
         useListener = listener;
     }
@@ -253,15 +270,17 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      * Saves the changes before their timers expire, because memory is short. Does nothing while a call is running on
      * the object. A failure is reported, and leaves the object pinned.
      *
-     * @param endsComparisons whether the parts that were handed out are compared for the last time
+     * @param endsComparisons whether this save is the last comparison of the watched parts, so that they no longer pin
+     *     the object
      */
     public void saveEarly(boolean endsComparisons) {
         if (!object.saves() || isCallRunning() || object.store().writer().isThisThread()) {
             return;
         }
-        boolean wasWatched = endsComparisons && pin.cancelComparisons();
-        if (wasWatched) {
-            journal.forCheckpoint().forgetEvicted(); // Otherwise each later call would cause such a comparison.
+        boolean hasCancelledComparisons = endsComparisons && pin.cancelComparisons();
+        if (hasCancelledComparisons) {
+            // If the watch list has overflowed, each later call would otherwise schedule a comparison again.
+            journal.forCheckpoint().forgetEvicted();
         }
         if (tryLogNow()) {
             return;
@@ -270,8 +289,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
             CheckpointWriter.join(request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false));
             pin.saved();
         } catch (FaultToleranceException | IllegalStateException unsaved) {
-            if (wasWatched) {
-                pin.partWatched();
+            if (hasCancelledComparisons) {
+                pin.partWatched(); // Schedules them again.
             }
         }
     }

@@ -35,9 +35,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #saved} follows a checkpoint, whoever requested it. It unpins the object, unless comparisons are left or
  *       there are new changes.
  * </ol>
+ *
+ * <p>Step 1 runs on the application's threads, step 2 on the timer's, and the comparisons and checkpoints on the store's
+ * checkpoint writer.
  */
 final class UnsavedPin {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The delay after an attempt to save that has left the object pinned: it has failed, or changes have followed. */
+    private static final long NEXT_ATTEMPT_NANOS = 2 * IDLE_NANOS;
+
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** The timer's delay is at least this multiple of the duration of the last checkpoint or comparison. */
@@ -56,22 +63,34 @@ final class UnsavedPin {
     private final CallJournal journal;
     private final CheckpointRequests requests;
 
-    /** The object while it is pinned. Calls read this and the next three fields without the monitor. */
+    /**
+     * The only strong reference here: the object between {@link #pin} and {@link #unpin}. Calls read this and the next
+     * three fields without the monitor.
+     */
     private volatile @Nullable Object pinned;
 
-    /** The comparisons still to run. Each watched part resets it, and each expiry of the timer lowers it. */
+    /**
+     * The comparisons still to run. {@link #pinWatched} sets it to {@link #COMPARISONS}, and {@link #onTimer} lowers
+     * it.
+     */
     private volatile int comparisonsLeft;
 
     /** The duration of the last comparison; see {@link #COST_FACTOR}. */
     private volatile long comparisonNanos;
 
-    /** Whether the object is pinned only for watched parts, and no change has been reported since. */
+    /**
+     * Whether {@link #pinWatched} has pinned the object, and no change has been reported since. The first change then
+     * still has to call {@link #pinChanged}.
+     */
     private volatile boolean isPinnedOnlyForWatch;
 
     @GuardedBy("this")
     private @Nullable Cancellable timer;
 
-    /** The object is idle if its count of changes still has this value when the timer fires. */
+    /**
+     * The count of changes when the timer was started, or when the first change was reported if that came later. The
+     * object is idle if the count is still the same when the timer fires.
+     */
     @GuardedBy("this")
     private long changesAtTimerStart;
 
@@ -161,10 +180,7 @@ final class UnsavedPin {
         }
     }
 
-    /**
-     * Submits a comparison of the watched parts to the checkpoint writer. If calls keep the lock busy, the comparison
-     * is rescheduled.
-     */
+    /** Submits a comparison of the watched parts to the checkpoint writer. */
     private CompletableFuture<@Nullable Void> compare() {
         Object self = pinned;
         return object.store().writer().submit(() -> {
@@ -173,9 +189,9 @@ final class UnsavedPin {
             if (journal.betweenCalls(this::compareWatched) && compareEvicted()) {
                 comparisonNanos = clock.nanoTime() - start;
             } else {
-                partWatched();
+                partWatched(); // Calls have kept the lock busy, so restart the comparisons.
             }
-            Reference.reachabilityFence(self);
+            Reference.reachabilityFence(self); // The object may have been unpinned since the task was submitted.
         });
     }
 
@@ -187,15 +203,22 @@ final class UnsavedPin {
         return true;
     }
 
-    /** Compares the parts that the watch list has evicted. Returns false if calls have kept the lock busy. */
+    /**
+     * Compares the parts that the bounded watch list has evicted, in steps that each take the lock again. Returns false
+     * if calls have kept the lock busy.
+     */
     private boolean compareEvicted() {
-        boolean[] isDone = {false};
-        // Each step takes the lock again. The loop ends after the last step, or when the lock is not obtained.
-        while (journal.betweenCalls(() -> {
-            isDone[0] = !object.isReady() || !journal.forCheckpoint().compareEvictedStep();
-            return !isDone[0];
-        })) {}
-        return isDone[0];
+        boolean[] hasMoreSteps = {true};
+        BooleanSupplier step = () -> {
+            hasMoreSteps[0] = object.isReady() && journal.forCheckpoint().compareEvictedStep();
+            return true;
+        };
+        while (hasMoreSteps[0]) {
+            if (!journal.betweenCalls(step)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void unpinOrSave(boolean idle) {
@@ -223,7 +246,7 @@ final class UnsavedPin {
     /** Updates the pin after a checkpoint was written, or its failure was reported. */
     private synchronized void afterCheckpointAttempt() {
         saved();
-        scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : 2 * IDLE_NANOS);
+        scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : NEXT_ATTEMPT_NANOS);
     }
 
     // ---- unpinning
@@ -231,6 +254,8 @@ final class UnsavedPin {
     /** Unpins the object if the checkpoint that was just written has all changes. */
     void saved() {
         if (pinned != null) {
+            // A checkpoint resets the count. hasUnlogged would not do here: it stays true until the next holder of the
+            // lock has adopted the file.
             unpinUnless(() -> object.measures().changes() != 0);
         }
     }
@@ -247,7 +272,7 @@ final class UnsavedPin {
                 pin();
             }
         }
-        Reference.reachabilityFence(self);
+        Reference.reachabilityFence(self); // Between unpin and pin, nothing else may keep the object reachable.
     }
 
     /**

@@ -32,10 +32,13 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class CommandJournal extends CallJournal {
-    /** After this many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */
+    /** The count of calls at which {@link #stopListingPartsOfNewObject} applies. */
     private static final int MAX_FIRST_CALLS = 1 << 12;
 
-    /** The copies that a call makes before its body runs. */
+    /**
+     * Reads the copies of untracked parts that a call makes as it opens. No code has run yet, so only a part that
+     * differs from its fingerprint counts as changed.
+     */
     private static final CallChanges.Source BEFORE_BODY = new CallChanges.Source() {
         @Override
         public boolean hasRun() {
@@ -93,15 +96,9 @@ public final class CommandJournal extends CallJournal {
     public void beforeCall(UndoLog log, int from) {
         assert object().isLocked();
         UnsavedState state = unsaved();
+        // The command itself holds the lock once. A further hold is that of an enclosing call that is not journaled.
         enclosesJournaled |= object().lock().getHoldCount() > 1;
-        // Find the changes since the last call: compare all untracked parts, or else read the undo log entries so far.
-        if (state.table().comparesLittle()) {
-            state.compareIfSmall();
-        } else if (log.mark() != from && state.calls().read(BEFORE_BODY, log, from)) {
-            state.pending().markUnlogged(); // A part that was copied as the scope opened had changed earlier.
-        }
-        // If a caller holds an object without a number, only an encoding shows whether it has become a part.
-        boolean anyNew = state.compareBeforeCall();
+        boolean holdsUnnumbered = findChangesSinceLastCall(state, log, from);
         // Log the changes, unless a checkpoint file that has been written meanwhile has them.
         if (differsFromJournal()) {
             state.adoptWrittenFile();
@@ -109,13 +106,27 @@ public final class CommandJournal extends CallJournal {
                 logChanges(log, /* savesReferred= */ true);
             }
         }
-        if (state.baseline().isConstructed()) {
+        if (state.baseline().isConstructed()) { // The store has no state yet on which the command could be replayed.
             saveConstructed(() -> constructedAt = logChanges(log, /* savesReferred= */ true));
         }
-        // Handed-out objects that still have no number are not parts of the state.
-        if (anyNew) {
+        // The encoding has numbered all parts, so held objects that still have no number are not in the state.
+        if (holdsUnnumbered) {
             state.watchList().removeUnknown();
         }
+    }
+
+    /**
+     * Finds the changes to untracked parts, which report no writes. Returns whether a caller holds an object without a
+     * number. That counts as an unlogged change, since only an encoding shows whether the object has become a part.
+     */
+    private static boolean findChangesSinceLastCall(UnsavedState state, UndoLog log, int from) {
+        // Compare all untracked parts if they are few and small, or else those that this call has copied as it opened.
+        if (state.table().comparesLittle()) {
+            state.compareIfSmall();
+        } else if (log.mark() != from && state.callChanges().read(BEFORE_BODY, log, from)) {
+            state.pending().markUnlogged();
+        }
+        return state.compareBeforeCall(); // Compares the parts that callers hold.
     }
 
     /** Returns whether the state in memory differs from the state that replaying the journal would produce. */
@@ -131,9 +142,10 @@ public final class CommandJournal extends CallJournal {
         }
         state.adoptWrittenFile();
         PendingChanges pending = state.pending();
-        // A command can refer to a part by its number only once the store has that part.
+        // A command can refer to a part by its number only once the store has that part. A file that is still being
+        // written does not count, as the write may fail.
         boolean isMissingInStore =
-                !state.table().isSaved(argument) || pending.underWay().has(argument);
+                !state.table().isSaved(argument) || pending.onlyInFile().has(argument);
         if (isMissingInStore && hasChangesToLog(state, pending)) { // Without any, it cannot have become a part.
             logChanges(log, /* savesReferred= */ true);
         }
@@ -143,7 +155,7 @@ public final class CommandJournal extends CallJournal {
     private static boolean hasChangesToLog(UnsavedState state, PendingChanges pending) {
         return !state.hasCheckpoint()
                 || !pending.changed().isEmpty()
-                || !pending.underWay().isEmpty();
+                || !pending.onlyInFile().isEmpty();
     }
 
     @Override
@@ -151,12 +163,10 @@ public final class CommandJournal extends CallJournal {
         UnsavedState state = unsaved();
         boolean journaled = countAtLastCall != count();
         countAtLastCall = count();
-        if (countAtLastCall == MAX_FIRST_CALLS && isOnlyConstructedStateSaved(state)) {
-            state.pending().changedAnything(); // Stops listing the changed parts.
-        }
+        stopListingPartsOfNewObject(state);
         boolean hasChanges = journaled
                 ? risks.readOutermost(state, log, from)
-                : state.calls().readOutermost(CallChanges.Source.ORDINARY, log, from);
+                : state.callChanges().readOutermost(CallChanges.Source.ORDINARY, log, from);
         if (hasChanges) {
             noteChange(/* byCommandAlone= */ journaled && !enclosesJournaled);
         }
@@ -168,8 +178,16 @@ public final class CommandJournal extends CallJournal {
         return hasChanges || journaled;
     }
 
-    private boolean isOnlyConstructedStateSaved(UnsavedState state) {
-        return state.baseline().position() == constructedAt && newestFile() == null;
+    /**
+     * Makes the next checkpoint a full one if, after many calls, only the constructed state is saved. Most of the state
+     * is new then, so listing the changed parts does not pay.
+     */
+    private void stopListingPartsOfNewObject(UnsavedState state) {
+        if (countAtLastCall == MAX_FIRST_CALLS
+                && state.baseline().position() == constructedAt
+                && newestFile() == null) {
+            state.pending().changedAnything();
+        }
     }
 
     @Override
@@ -216,7 +234,13 @@ public final class CommandJournal extends CallJournal {
         logChanges(/* log= */ null, /* savesReferred= */ true);
     }
 
-    /** Appends a checkpoint and returns its position; {@code log} is null outside of calls. */
+    /**
+     * Appends a checkpoint, and returns its position.
+     *
+     * @param log null outside of calls
+     * @param savesReferred whether to save the never-saved durable objects that the state refers to first; false only
+     *     for {@link #flush}, which leaves that to its caller
+     */
     private long logChanges(@Nullable UndoLog log, boolean savesReferred) {
         UnsavedState state = unsaved();
         state.adoptWrittenFile();
@@ -224,7 +248,7 @@ public final class CommandJournal extends CallJournal {
         long position;
         try {
             if (savesReferred) {
-                referred().save(/* inOrder= */ true);
+                referred().save(/* inOrder= */ true); // Their records precede this one, so they need no wait.
             }
             position = CheckpointAppender.append(object(), record, /* ofUnit= */ false);
         } catch (Throwable failure) {
@@ -234,7 +258,7 @@ public final class CommandJournal extends CallJournal {
         if (log != null && log.depth() > 1) { // The rollback of an enclosing call has to cancel this checkpoint.
             ChangedParts parts = ChangedParts.nothing();
             parts.add(state.pending().changed());
-            parts.add(state.pending().underWay());
+            parts.add(state.pending().onlyInFile());
             parts.add(List.copyOf(record.encoding().written()));
             long base = record.base() == 0 ? Baseline.NONE : record.base();
             LoggedCheckpointUndo.note(log, new LoggedCheckpointUndo.Enclosed(this, position, base, parts));

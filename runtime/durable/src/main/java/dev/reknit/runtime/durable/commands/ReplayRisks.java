@@ -19,13 +19,13 @@ final class ReplayRisks implements CallChanges.Source {
     /** Reads the undo log entries of an outermost call on the object, and returns whether it has changed anything. */
     boolean readOutermost(UnsavedState state, UndoLog log, int from) {
         hasCheckpoint = state.hasCheckpoint();
-        return noteIterationOrder(state, state.calls().readOutermost(this, log, from));
+        return noteIterationOrder(state, state.callChanges().readOutermost(this, log, from));
     }
 
     /** As {@link #readOutermost}, for a call that is nested in another call on the object. */
     boolean readInner(UnsavedState state, UndoLog log, int from) {
         hasCheckpoint = state.hasCheckpoint();
-        return noteIterationOrder(state, state.calls().readInner(this, log, from));
+        return noteIterationOrder(state, state.callChanges().readInner(this, log, from));
     }
 
     private boolean noteIterationOrder(UnsavedState state, boolean changed) {

@@ -32,12 +32,15 @@ import org.jspecify.annotations.Nullable;
  *       {@link #flush} and {@link #save} do all three.
  *   <li>A checkpoint calls {@link #commitBeforeFile} if {@link #backsFiles} is true, writes its file, and passes that
  *       to {@link #buildOn}.
+ *   <li>A failover swaps the states of two replicas by {@link #exchange}.
  * </ul>
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  *
- * <p>A parameter {@code from} is the index of a call's first entry in the undo log. The <i>referred</i> objects are the
- * durable objects that the state refers to and that were never saved; see {@link ReferredObjects}.
+ * <p>The state that the constructor has left is saved only once something depends on it: a command, a transaction, or a
+ * saved reference from another object. Recovery would otherwise construct the object from its key alone. The
+ * <i>referred</i> objects are the durable objects that this state refers to, and that still await that first save; see
+ * {@link ReferredObjects}. A parameter {@code from} is the index of a call's first entry in the undo log.
  */
 public abstract class CallJournal implements JournalMode {
     private final ObjectContext object;
@@ -53,10 +56,16 @@ public abstract class CallJournal implements JournalMode {
     /** The file that the next file may build on; null if the next file must be a full checkpoint. */
     private @Nullable StoredCheckpoint newestFile;
 
-    /** Whether the state was encoded since {@link #commitRestoredParts} last saved it; if not, that can be skipped. */
+    /**
+     * Whether the store may have received changes that are rolled back later. Each encoding sets this flag, and
+     * {@link #commitRestoredParts} clears it.
+     */
     private volatile boolean encodedSinceRestore;
 
-    /** Whether {@link OtherOwners} has waited in vain for the lock since the state was last encoded. */
+    /**
+     * Whether a call has held the lock for too long. {@link OtherOwners} sets this flag after it has waited in vain, so
+     * that its later commits do not wait for the same call. The next encoding clears it.
+     */
     volatile boolean isStalled;
 
     /** Selects a journal mode. */
@@ -100,7 +109,10 @@ public abstract class CallJournal implements JournalMode {
 
     // ---- changes outside of journaled calls
 
-    /** Appends the changes that were made outside of journaled calls. The caller saves the {@link ReferredObjects}. */
+    /**
+     * Appends the changes that were made outside of journaled calls. The referred objects are only collected, so that
+     * the caller can save them afterwards, as {@link ReferredObjects} does when it follows a chain of references.
+     */
     public abstract void flush();
 
     /** As {@link #flush}, after saving the referred objects. */
@@ -118,16 +130,18 @@ public abstract class CallJournal implements JournalMode {
         }
     }
 
+    // ---- the first save of the constructed state
+
     /**
-     * Returns whether the application has constructed the object, and the store may not yet contain any of its state.
-     * Needs no lock.
+     * Returns whether the object still awaits the first save of its constructed state. A <i>provisional</i> object
+     * needs none: a container or a recovery has constructed it, and the application may replace it. Needs no lock.
      */
     public final boolean isOnlyConstructed() {
         return unsaved.baseline().isConstructed() && !object.isProvisional() && object.saves();
     }
 
     /**
-     * Appends the constructed state, unless the store has a state. Takes the lock.
+     * Appends the constructed state of a referred object, unless the store has a state. Takes the lock.
      *
      * @return false if a call on the object is running, or may still be rolled back
      */
@@ -136,14 +150,14 @@ public abstract class CallJournal implements JournalMode {
         if (!isOnlyConstructed()) {
             return true;
         }
-        if (movable != null) {
+        if (movable != null) { // The object is in a shared store, and other processes must be excluded too.
             return movable.trySaveConstructed();
         }
         // If this thread holds the lock, it is within a call on the object, whose state may be inconsistent.
         return !object.lock().isHeldByCurrentThread() && betweenCalls(this::saveConstructedIfSettled);
     }
 
-    /** Returns whether the object is settled: no enclosing call on another object can roll its changes back. */
+    /** Appends the constructed state if no enclosing call can roll the object back, and returns whether that is so. */
     private boolean saveConstructedIfSettled() {
         if (object.isSettled() && isOnlyConstructed()) {
             saveConstructed(this::flush);
@@ -156,16 +170,18 @@ public abstract class CallJournal implements JournalMode {
      * cannot be saved.
      */
     protected final void saveConstructed(Runnable append) {
-        unsaved.adoptWrittenFile();
+        unsaved.adoptWrittenFile(); // A file that was written meanwhile counts as the first save.
         if (!unsaved.hasCheckpoint()) {
             try {
                 append.run();
             } catch (StateCaptureException unsaveable) {
-                unsaved.forgetSaved();
+                unsaved.forgetSaved(); // The state no longer counts as constructed, so this is not tried again.
                 object.store().failed(object, unsaveable);
             }
         }
     }
+
+    // ---- rollbacks by other objects, locking and waiting
 
     /**
      * Commits the parts that the rollback of a failed call on another object has restored, before the caller sees the
@@ -179,7 +195,7 @@ public abstract class CallJournal implements JournalMode {
         try {
             boolean appended = betweenCalls(() -> {
                 flush();
-                referred.save(/* inOrder= */ false);
+                referred.save(/* inOrder= */ false); // Their records follow this one, so they need their own wait.
                 encodedSinceRestore = false;
                 return true;
             });
@@ -191,7 +207,10 @@ public abstract class CallJournal implements JournalMode {
         }
     }
 
-    /** Runs an action with the object's lock, and returns its result; false if calls keep the lock busy. */
+    /**
+     * Runs an action with the object's lock, and returns its result; false if calls keep the lock busy. The parts that
+     * the action reads do not count as handed out to a caller.
+     */
     public final boolean betweenCalls(BooleanSupplier action) {
         return BetweenCalls.run(object.lock(), () -> unsaved.watchList().suspend(action));
     }
@@ -233,7 +252,9 @@ public abstract class CallJournal implements JournalMode {
      */
     void verify(Object call, @Nullable EncodedCheckpoint pending) {}
 
-    /** Receives the object as its constructor has left it, before it is recovered. */
+    /**
+     * Receives the object before it is recovered, so that the verification mode can note its unset transient fields.
+     */
     public void constructed(Object self) {}
 
     /** Notes that a record has been appended to the journal, and ends at the given position. */

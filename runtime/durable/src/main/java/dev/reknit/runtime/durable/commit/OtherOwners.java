@@ -22,15 +22,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Saves the changes that a call has made to the {@linkplain dev.reknit.runtime.durable parts} of another durable object
  * without calling that object, for example through a reference from its getter. The call does not hold that owner's
- * lock. A transaction locks the owner if it is idle, and includes it; otherwise the owner commits after the call has
- * released its locks.
+ * lock.
  *
  * <p>{@link #lock} is the entry point for a transaction, and {@link #commitAfter} for a journaled call. Both look up
- * the owners of the written objects in the undo log. They lock or commit only an owner that is the
- * {@linkplain #isOnlyCopy only copy} of its object. If it has other copies, which may have changed meanwhile, a
- * transaction is rejected, and a journaled call leaves the change to the owner as a write outside of calls. Neither
- * applies if another call has used the part at the same time ({@code isUsedByAnother}), since that call may have made
- * the change.
+ * the owners of the written objects in the undo log. What follows depends on whether the owner has replicas or copies
+ * in other processes, which may have changed meanwhile:
+ *
+ * <table class="striped">
+ *    <caption>Who saves the change</caption>
+ *    <tr><th>the owner</th><th>in a transaction</th><th>in a journaled call</th></tr>
+ *    <tr><td>is the only copy, and idle</td><td>it is locked, and takes part</td><td>it commits afterwards</td></tr>
+ *    <tr><td>is the only copy, and busy</td><td>it commits afterwards</td><td>it commits afterwards</td></tr>
+ *    <tr><td>has other copies</td><td>the transaction is rejected</td><td>it sees a write outside of calls</td></tr>
+ * </table>
+ *
+ * <p>"Afterwards" means after the call has released its locks. In the last row, nothing is done if another call has
+ * used the part at the same time, since that call may have made the change.
+ *
+ * <p>An owner appears in four forms: {@code root} is the application's object, {@code target} the listener of its lock,
+ * {@code journal} the writer of its records, and {@code owner} its context.
  */
 final class OtherOwners {
     /** The number of times that a commit waits {@linkplain CallJournal#betweenCalls briefly} for a running call. */
@@ -71,12 +81,19 @@ final class OtherOwners {
         return savedSeparately;
     }
 
-    /** Handles one owner of a part that a unit has changed. Returns whether the part is saved apart from the unit. */
+    /**
+     * Handles one owner of a part that a unit has changed.
+     *
+     * @return true if the part is saved apart from the unit; false if the owner is locked now, or was not found to
+     *     contain the part
+     * @throws dev.reknit.RefusedCallException if the owner has other copies, and contains the part
+     */
     private boolean lockOrLeaveToOwner(AtomicUnit unit, Object root, CommitTarget target, Object part) {
         CallJournal journal = target.calls();
         ObjectContext owner = journal.object();
         if (isOnlyCopy(owner)) {
-            boolean isBusy = !unit.lockIfIdle(root, IoThread.class::isInstance, owner);
+            // This waits for the store's background threads, but never for a call.
+            boolean isBusy = !unit.lockIfIdle(root, /* isBackground= */ IoThread.class::isInstance, owner);
             if (isBusy) {
                 defer(target, part);
             }
@@ -123,15 +140,19 @@ final class OtherOwners {
 
     /**
      * Returns whether a nested call on the owner has made the change, so that its annotation decides when the change is
-     * saved. After such a call the owner is not <i>settled</i>: the enclosing call can still roll it back. That alone
-     * is no proof, because a getter that returns an unwoven part has the same effect.
+     * saved. The sign of such a call is that the owner is not <i>settled</i>: the enclosing call can still roll it
+     * back.
      */
     private static boolean isLeftToOwnCall(ObjectContext owner, Object part) {
-        return !owner.isSettled()
-                && (part instanceof Marked
-                        || !isOnlyCopy(owner)
-                        || !owner.hasUncompensatedChanges()
-                        || owner.type().methods().isEmpty());
+        if (owner.isSettled()) {
+            return false;
+        }
+        // A getter that returns an unwoven part leaves the same sign, although the enclosing call makes the change.
+        boolean mayBeFromGetter = !(part instanceof Marked) // The part is unwoven.
+                && isOnlyCopy(owner) // The owner can commit afterwards.
+                && owner.hasUncompensatedChanges() // A nested call on it was not journaled.
+                && !owner.type().methods().isEmpty(); // It has journaled methods.
+        return !mayBeFromGetter;
     }
 
     /** Returns the durable object that a part's mark leads to, or else the part's registered owners. */
@@ -174,7 +195,7 @@ final class OtherOwners {
             runWhenIdle(journal, () -> {
                 if (owner.saves()) {
                     journal.save();
-                    target.changedByUnit();
+                    target.changedByUnit(); // Counts a change that is committed already, also for a journaled call.
                 }
                 return true;
             });
@@ -196,6 +217,7 @@ final class OtherOwners {
      */
     private static void runWhenIdle(CallJournal journal, BooleanSupplier action) {
         InstanceLock lock = journal.object().lock();
+        // An earlier wait has failed, and the owner has not been encoded since, which would have cleared the flag.
         if (journal.isStalled && lock.isLocked()) {
             return;
         }

@@ -83,7 +83,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         }
         call.begin(method, waits);
         if (method.isAwaitedByReaders()) {
-            earlyReads().beginsAwaited();
+            earlyReads().beginsAwaited(); // A read without the lock is now reported as overlapping this call.
         }
         log.beginRedo(this);
         return call;
@@ -99,13 +99,14 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         } catch (StoreException unwritten) {
             throw objectLog.notMade(method, unwritten);
         } catch (VirtualMachineError exhausted) {
-            unsaved().pending().replaced(); // The call is rolled back, but the journal may have its record.
+            // The call is rolled back, but the journal may have its record. So the next record has the whole state.
+            unsaved().pending().replaced();
             throw exhausted;
         }
         if (lastCallChanged) {
-            unsaved().pending().markFileStale();
+            unsaved().pending().markFileStale(); // The next checkpoint has to write a file.
         }
-        if (unsaved().calls().metForeign()) { // The call may have changed parts of other durable objects.
+        if (unsaved().callChanges().metForeign()) { // The call may have changed parts of other durable objects.
             OtherOwners.commitAfter(method, unsaved(), log, from);
         }
         callCount++;
@@ -113,7 +114,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         long position = objectLog.last();
         call.committed(position);
         if (method.isAwaitedByReaders()) {
-            earlyReads().willAwait(position);
+            earlyReads().willAwait(position); // Until that is durable, readers wait for it or are reported.
         }
     }
 
@@ -126,9 +127,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         if (log.isCommitted()) {
             return lastCallChanged;
         }
-        boolean any = unsaved().calls().readOutermost(CallChanges.Source.ORDINARY, log, from);
+        boolean any = unsaved().callChanges().readOutermost(CallChanges.Source.ORDINARY, log, from);
         if (any) {
-            unsaved().pending().markUnlogged();
+            unsaved().pending().markUnlogged(); // A crash would lose these changes.
         }
         return any;
     }
@@ -139,7 +140,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
      */
     @Override
     public void innerCallEnded(UndoLog log, int from, boolean settled) {
-        unsaved().calls().readSoFar(to -> log.changedSince(from, to));
+        unsaved().callChanges().readSoFar(to -> log.changedSince(from, to));
     }
 
     @Override
@@ -160,8 +161,10 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     }
 
     /**
-     * Writes the pending changes as a record, and returns false if none was needed. With {@code savesReferred}, it
-     * first saves the never-saved durable objects that the state refers to.
+     * Writes the pending changes as a record, and returns false if none was needed.
+     *
+     * @param savesReferred whether to save the never-saved durable objects that the state refers to first; false only
+     *     for {@link #flush}, which leaves that to its caller
      */
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {
@@ -182,12 +185,13 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
             throw failure;
         }
         commit.appended();
-        Takeovers.reportShared(unsaved());
+        Takeovers.reportShared(unsaved()); // Warns of new parts that another durable object has too.
         return true;
     }
 
     @Override
     public EncodedCheckpoint encode() {
+        // A file that was written since the last record becomes the state on which this record builds.
         if (unsaved().baseline().hasWrittenFile() && backsFiles()) {
             unsaved().adoptWrittenFile();
         }
@@ -209,9 +213,10 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     @Override
     public void appended(EncodedCheckpoint record, long position) {
         try {
+            // New parts may have been arguments, which the caller still holds and can change.
             unsaved().watchList().addNewParts(record);
         } finally {
-            super.appended(record, position);
+            super.appended(record, position); // The record is in the journal, even if the above fails.
         }
     }
 
@@ -219,14 +224,17 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public void resume(GraphDecoding decoding, @Nullable StoredCheckpoint file, long position, boolean inJournal) {
-        decoding.resumeEdits(unsaved().table());
+        decoding.resumeEdits(unsaved().table()); // Lets records hold only the edits of large collections.
         super.resume(decoding, file, position, inJournal);
-        if (inJournal) {
+        if (inJournal) { // The records after the newest file have changes that the next file needs.
             unsaved().pending().markFileStale();
         }
     }
 
-    /** Returns true if the object is in the journal already, or has journaled methods and a stored state. */
+    /**
+     * Returns whether each change must reach the journal before a file, so that the chain of records has no gap. That
+     * is so if the object is in the journal already, or has journaled methods and a stored state.
+     */
     @Override
     public boolean backsFiles() {
         ObjectContext object = object();
@@ -241,9 +249,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         long baselinePosition = unsaved().baseline().position();
         boolean needsNewPosition = baselinePosition != objectLog.last() // The baseline is not the last record.
                 || (previous != null && previous.position() >= baselinePosition); // A file has that position already.
-        if (needsNewPosition
-                || object().store().storage().isArchived()) { // An archived journal always gets the record.
-            // The flag forces a record even without changes, which gives the file a position of its own.
+        if (needsNewPosition || object().store().storage().isArchived()) {
+            // The flag forces a record even without changes, which gives the file a position of its own. It also tells
+            // a restore from an archived journal that a file had this state.
             write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, /* savesReferred= */ true);
         }
         return objectLog.last();

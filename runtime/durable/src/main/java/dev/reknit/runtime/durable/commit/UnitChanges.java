@@ -40,14 +40,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link UnlockedParts} checks the changes to parts of the objects that are not locked.
  *   <li>The undo log passes its entries to the overridden methods. They add each part to its owner's pending changes,
  *       and the owner to the set {@code changed}.
- *   <li>Four further searches extend that set by the objects whose changes the undo log does not show.
+ *   <li>Four further searches extend that set by the objects whose changes the undo log does not show. A mere suspicion
+ *       must not make the unit fail, so it counts only for an object that can take part in the commit: the object is
+ *       still being saved, and {@link #canCommitWithOthers}.
  *   <li>Each object in the set is added to the {@link StoreParticipant} of its store, which writes the changes later.
  * </ol>
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;
 
-    /** The durable objects that the unit has locked. */
+    /**
+     * The durable objects that the unit has locked. The next two fields hold the same objects in other forms:
+     * {@code target.calls()} is the journal of an object, and {@code journal.forCommit()} is its state.
+     */
     private final List<CommitTarget> targets = new ArrayList<>(4);
 
     /** The journals of the {@link #targets}. */
@@ -59,7 +64,10 @@ public final class UnitChanges implements ChangedObjects {
     /** The {@link #locked} journals that must commit, because their objects have changed or may have. */
     private final Set<CallJournal> changed = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
-    /** Whether an object may have changed that is not durable itself; see {@link #enlistWithUnsavedParts}. */
+    /**
+     * Whether the unit may have changed an object that is not durable itself, for {@link #enlistWithUnsavedParts}. That
+     * is so if the undo log reports such an object or an unknown one, or has skipped one as being no part.
+     */
     private boolean mayHaveChangedPart;
 
     private UnitChanges(AtomicUnit unit) {
@@ -152,7 +160,8 @@ public final class UnitChanges implements ChangedObjects {
      * other object.
      */
     private boolean canCommitWithOthers(CallJournal journal) {
-        if (journal.object().store().isOfOneObject()) {
+        boolean isInSharedStore = journal.object().store().isOfOneObject();
+        if (isInSharedStore) {
             String store = journal.object().type().store();
             for (CallJournal each : locked) {
                 if (!each.object().isMovable() || !each.object().type().store().equals(store)) {
@@ -198,7 +207,8 @@ public final class UnitChanges implements ChangedObjects {
      */
     private void addUntracked() {
         for (CallJournal each : locked) {
-            if (each.object().saves() && (locked.size() == 1 || canCommitWithOthers(each))) {
+            boolean isAlone = locked.size() == 1;
+            if (each.object().saves() && (isAlone || canCommitWithOthers(each))) {
                 compareUntracked(each);
             }
         }
@@ -256,7 +266,8 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void changed(Object object) {
-        reportToOwner(object, each -> each.mayHave(object), each -> each.calls().changed(object));
+        reportToOwner(
+                object, each -> each.mayHave(object), each -> each.callChanges().changed(object));
     }
 
     @Override
@@ -264,12 +275,13 @@ public final class UnitChanges implements ChangedObjects {
         reportToOwner(
                 collection,
                 each -> each.mayHave(collection),
-                each -> each.calls().changed(collection, key));
+                each -> each.callChanges().changed(collection, key));
     }
 
     @Override
     public void changedElement(Object array, int index) {
-        reportToOwner(array, each -> each.mayHave(array), each -> each.calls().changedElement(array, index));
+        reportToOwner(
+                array, each -> each.mayHave(array), each -> each.callChanges().changedElement(array, index));
     }
 
     @Override
@@ -280,7 +292,7 @@ public final class UnitChanges implements ChangedObjects {
         reportToOwner(
                 object,
                 each -> each.mayHaveChanged(object),
-                each -> each.calls().changed(object));
+                each -> each.callChanges().changed(object));
     }
 
     /**
@@ -297,7 +309,8 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void touched(Object part) {
-        reportToOwner(part, each -> each.mayHave(part), each -> each.calls().touched(part));
+        reportToOwner(
+                part, each -> each.mayHave(part), each -> each.callChanges().touched(part));
     }
 
     @Override
@@ -306,10 +319,16 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * Reports a change to the owner of the object. An untracked object has no recorded owner, so the change is reported
-     * to every locked state that may contain it.
+     * Reports a change to the durable object that contains the changed object. There are three cases:
      *
-     * @param mayHave tests a state if no owner is found
+     * <ul>
+     *   <li>The object's mark names one owner, which is locked. That owner gets the change.
+     *   <li>The owner is not locked, or the object has had several. {@link #onlyOwner} searches their states.
+     *   <li>The object is untracked and so names no owner, or the search finds none. Every locked state that may
+     *       contain the object gets the change.
+     * </ul>
+     *
+     * @param mayHave tests a state in the third case
      * @param addParts adds the change to a state
      */
     private void reportToOwner(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> addParts) {
@@ -341,16 +360,17 @@ public final class UnitChanges implements ChangedObjects {
      * object.
      */
     private @Nullable CallJournal onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
-        List<Keeper> candidates = new ArrayList<>(others);
-        candidates.add(keeper);
-        CallJournal lockedOwner = searchLocked(part, CommitView.of(keeper), candidates);
-        // The remaining candidates are not locked, so the unit is rejected if one of them still contains the part. If a
-        // locked object commits the change, they are searched only while idle, since waiting could deadlock.
-        boolean isCommittedByLocked =
-                lockedOwner != null || byKeeper.containsKey(keeper) || (!others.isEmpty() && isInAnyLocked(part));
-        for (Keeper each : candidates) {
+        List<Keeper> unsearched = new ArrayList<>(others);
+        unsearched.add(keeper);
+        CallJournal lockedOwner = searchLocked(part, CommitView.of(keeper), unsearched);
+        // If a locked object commits the change, the others are searched only while idle, since waiting could deadlock.
+        boolean isCommittedByLocked = lockedOwner != null // A locked candidate contains the part.
+                || byKeeper.containsKey(keeper) // Its last owner is locked, and has dropped it.
+                || (!others.isEmpty() && isInAnyLocked(part)); // It has moved before, and is now in a locked object.
+        // The remaining candidates are not locked, so the unit is rejected if one of them still contains the part.
+        for (Keeper each : unsearched) {
             CommitView state = CommitView.of(each);
-            if (state != null && UnlockedParts.isIn(state, part, unit, isCommittedByLocked)) {
+            if (state != null && UnlockedParts.lockAndSearch(state, part, unit, isCommittedByLocked)) {
                 throw lockedOwner == null
                         ? notLocked(unit, part, state.object())
                         : shared(unit, part, state.object(), lockedOwner.object());
@@ -360,17 +380,17 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * Returns the locked object that contains a part; null if there is none. Removes the locked objects from the
-     * candidates.
+     * Returns the locked object that contains a part; null if there is none.
      *
+     * @param unsearched the objects that once contained the part; this method removes the locked ones
      * @throws RefusedCallException if two of them contain the part
      */
-    private @Nullable CallJournal searchLocked(Object part, @Nullable CommitView lastOwner, List<Keeper> candidates) {
+    private @Nullable CallJournal searchLocked(Object part, @Nullable CommitView lastOwner, List<Keeper> unsearched) {
         // The unit may be moving the part out of an owner that is closed, into any locked object.
         boolean searchesAll = lastOwner != null && lastOwner.isClosed();
         CallJournal found = null;
         for (CallJournal each : locked) {
-            boolean isCandidate = candidates.remove(each.forCommit().table().keeper());
+            boolean isCandidate = unsearched.remove(each.forCommit().table().keeper());
             if ((isCandidate || searchesAll) && each.forCommit().has(part)) {
                 if (found != null) {
                     throw shared(unit, part, found.object(), each.object());

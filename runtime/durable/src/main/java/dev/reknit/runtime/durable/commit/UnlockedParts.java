@@ -4,6 +4,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.InstanceLock;
@@ -19,13 +20,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rejects a transaction that has changed an {@linkplain dev.reknit.runtime.durable untracked part}, such as an array or
  * a date, of a durable object which it has not locked. Not thread-safe.
+ *
+ * <p>Such a part does not name its owner. But the {@link WatchList} remembers which parts were handed to this thread,
+ * and by which object; it calls them <i>held</i>, which has nothing to do with locks. {@link #check} looks for the
+ * transaction's changes among those parts, and within them.
  */
 final class UnlockedParts {
     private final UndoLog log;
 
-    /** Created on demand, like {@code readOnlyTable}, because most units need neither field. */
+    /**
+     * The result of {@link #changed()}. Like the next field, it is created on demand, because most units need neither.
+     */
     private @Nullable Set<Object> changed;
 
+    /** Serves to walk a part. The owner's own table cannot be used without its lock. */
     private @Nullable ObjectTable readOnlyTable;
 
     private UnlockedParts(UndoLog log) {
@@ -52,17 +60,16 @@ final class UnlockedParts {
         });
     }
 
+    /** Returns the objects that the unit has changed, among a handed-out part and the untracked parts within it. */
     private List<Object> changedWithin(Object handedOut) {
         if (changed().isEmpty()) {
             return List.of();
         }
-        ObjectTable known = readOnlyTable;
-        if (known == null) {
-            known = ObjectTable.lookingOn();
-            readOnlyTable = known;
+        if (readOnlyTable == null) {
+            readOnlyTable = ObjectTable.lookingOn();
         }
         List<Object> parts = new ArrayList<>();
-        WatchList.forEachWithin(handedOut, known, parts::add);
+        WatchList.forEachWithin(handedOut, readOnlyTable, parts::add);
         parts.retainAll(changed());
         return parts;
     }
@@ -72,29 +79,39 @@ final class UnlockedParts {
      * part may have left that state after it was handed out.
      */
     private static void refuseIfPart(AtomicUnit unit, Object part, CommitView unlocked, List<CallJournal> locked) {
-        // A locked state lacks a part that the unit has dropped, and has no number yet for one that it has added.
-        boolean hasLockedOwner = locked.stream()
-                .map(CallJournal::forCommit)
-                .anyMatch(each -> (!unlocked.isClosed() && each.table().isKnown(part)) || each.has(part));
-        if (isIn(unlocked, part, unit, hasLockedOwner)) {
+        boolean hasLockedOwner =
+                locked.stream().map(CallJournal::forCommit).anyMatch(each -> owns(each, part, unlocked));
+        if (lockAndSearch(unlocked, part, unit, hasLockedOwner)) {
             throw UnitChanges.notLocked(unit, part, unlocked.object());
         }
     }
 
     /**
-     * Returns whether a changed part is in the state of an object that a unit has not locked. Without a locked owner,
-     * the unit locks that object now.
-     *
-     * @param hasLockedOwner whether a locked object contains or owns the part, and so commits the change. The unlocked
-     *     object has then most likely given the part away, and waiting for its lock could deadlock a correct program.
-     *     While a call runs on the unlocked object, it is assumed not to contain the part; if it does, it saves the
-     *     change by itself, as after a journaled call
+     * Returns whether a locked state counts as the owner of a part. A search misses a part that the unit has dropped from
+     * that state, and the table has no number yet for one that the unit has added, so either is enough. If the unlocked
+     * object is closed, only the search counts.
      */
-    static boolean isIn(CommitView state, Object part, AtomicUnit unit, boolean hasLockedOwner) {
+    private static boolean owns(CommitView locked, Object part, CommitView unlocked) {
+        return (!unlocked.isClosed() && locked.table().isKnown(part)) || locked.has(part);
+    }
+
+    /**
+     * Returns whether a changed part is in the state of an object that the unit has not locked. The search needs that
+     * object's lock, which is obtained in one of two ways:
+     *
+     * <ul>
+     *   <li>If no locked object commits the change, the unit locks the object now, and waits if necessary.
+     *   <li>With {@code hasLockedOwner}, the object has most likely given the part away, and waiting could deadlock a
+     *       correct program. So a busy object is assumed not to contain the part. If it does, it saves the change by
+     *       itself, as after a journaled call.
+     * </ul>
+     */
+    static boolean lockAndSearch(CommitView state, Object part, AtomicUnit unit, boolean hasLockedOwner) {
         if (hasLockedOwner) {
-            return !state.isClosed() && isInIdle(state, part, unit);
+            return !state.isClosed() && searchIfIdle(state, part, unit);
         }
-        Object self = state.object().object();
+        ObjectContext context = state.object();
+        Object self = context.object(); // Null if the application's object was garbage collected.
         if (self != null) {
             unit.lock(self, unit.site());
         }
@@ -105,12 +122,13 @@ final class UnlockedParts {
      * Returns whether an object's state has a part, if no call holds its lock; otherwise false. Waits for the store's
      * background work, such as a checkpoint, but never for a call.
      */
-    private static boolean isInIdle(CommitView state, Object part, AtomicUnit unit) {
+    private static boolean searchIfIdle(CommitView state, Object part, AtomicUnit unit) {
         InstanceLock lock = state.object().lock();
-        if (!unit.borrow(lock, IoThread.class::isInstance, state.object())) {
+        if (!unit.borrow(lock, /* isBackground= */ IoThread.class::isInstance, state.object())) {
             return false;
         }
         try {
+            // The parts that the search reads must not count as handed out.
             return !state.isClosed() && state.watchList().suspend(() -> state.has(part));
         } finally {
             lock.unlock();

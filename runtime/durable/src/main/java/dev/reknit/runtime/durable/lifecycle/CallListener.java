@@ -150,7 +150,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Collects the changes of a running call, before a nested command that may depend on them. */
     @Override
     public void changedSoFar(Consumer<ChangedObjects> changes) {
-        callJournal.unsaved().calls().readSoFar(changes);
+        callJournal.unsaved().callChanges().readSoFar(changes);
     }
 
     /** Notes that the caller will wait for the record at a position to be durable, after it has released the lock. */

@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #loadSavedState} selects the base: a chain of checkpoint files, or an image in a pack. It collects the
  *       base and the later redo records and logged checkpoints in {@link #decoding}, which starts afresh at each whole
  *       state. Only then does {@link #fill} change the object, so a damaged file can be passed over for an older one.
+ *       A file from a cluster may also carry the calls that followed its state, which {@code fill} runs at once.
  *   <li>{@code replay} executes the commands after {@link #position}. The journal reports on them through the methods
  *       of {@code ReplayListener}.
  * </ol>
@@ -62,47 +63,64 @@ public final class Recovery implements ReplayListener {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int CALLS_PER_CLOCK_READING = 1 << 12;
 
-    private final CallJournal journal;
+    /** Tracks and saves the changes of the object afterwards. Commands are replayed by {@code object.journal()}. */
+    private final CallJournal callJournal;
+
     private final ObjectContext object;
     private final Object self;
     private final StoreContext store;
     private final Environment environment;
-    private long lastProgressNanos;
 
-    /** The last journal record whose effect is in the restored state. */
-    private long position;
-
-    /** Whether the object has received the state of a checkpoint, from a file or from the journal. */
-    private boolean isFilled;
-
-    private long hash; // The running hash of the commands up to that state.
-
-    /** Finds an object of the restored state by its number. */
-    private LongFunction<@Nullable Object> partsByNumber = number -> null;
-
-    private long recordsToReplay; // Only for progress events.
-
-    /** Whether {@link #run} has replayed commands or cluster calls. */
-    private boolean replayed;
-
-    /** Calls that a cluster had logged after the state in the checkpoint. */
-    private final List<ReplicatedStore.TimedCall> clusterCalls = new ArrayList<>();
-
-    /** How many calls were recovered from redo records or from {@link #clusterCalls}. */
-    private long redoneCalls;
-
-    /** The checkpoint file that the state was loaded from; null if none. */
-    private @Nullable StoredCheckpoint loadedFile;
-
-    /** Holds the records of the state that is being loaded. */
-    private @Nullable GraphDecoding decoding;
+    // Collected by loadSavedState, before the object is changed.
 
     /** Whether the store had any data of the object, even if none of it was usable. */
     private boolean foundAny;
 
-    public Recovery(CallJournal journal, Object self) {
-        this.journal = journal;
-        this.object = journal.object();
+    /**
+     * Holds the records of the state that is being loaded. Each whole state replaces it: a chain of files that is tried,
+     * an image in a pack, or a whole state in the journal.
+     */
+    private @Nullable GraphDecoding decoding;
+
+    /**
+     * The calls that a cluster had logged after the state in the checkpoint file. They belong to that file, so they are
+     * dropped if it is passed over, or if the journal has a later state.
+     */
+    private final List<ReplicatedStore.TimedCall> clusterCalls = new ArrayList<>();
+
+    /** The checkpoint file that the state was loaded from; null if none. */
+    private @Nullable StoredCheckpoint loadedFile;
+
+    // Set by fill. The replay starts from these values, and advances position and hash.
+
+    /** Whether the object has received the state of a checkpoint, from a file or from the journal. */
+    private boolean isFilled;
+
+    /** The last journal record whose effect is in the restored state. */
+    private long position;
+
+    /** The running hash of the commands up to that state. */
+    private long hash;
+
+    /** Finds an object of the restored state by its number. */
+    private LongFunction<@Nullable Object> partsByNumber = number -> null;
+
+    /** How many calls were recovered from redo records or from {@link #clusterCalls}. */
+    private long redoneCalls;
+
+    // Set by the replay.
+
+    /** Whether {@link #run} has replayed commands or cluster calls. */
+    private boolean replayed;
+
+    /** The total for progress events. */
+    private long recordsToReplay;
+
+    private long lastProgressNanos;
+
+    public Recovery(CallJournal callJournal, Object self) {
+        this.callJournal = callJournal;
+        this.object = callJournal.object();
         this.self = self;
         this.store = object.store();
         this.environment = store.environment();
@@ -118,15 +136,15 @@ public final class Recovery implements ReplayListener {
      */
     void run() {
         long start = environment.clock().nanoTime();
-        // Note the state that the constructor has left, before it is overwritten.
-        journal.constructed(self);
+        // Note what the constructor has left before it is overwritten: its unset transient fields, and its comparators.
+        callJournal.constructed(self);
         object.types().constructed(self);
         try {
             ReplayResult result = loadAndReplay();
             replayed = result.entries() > 0 || !clusterCalls.isEmpty();
-            // Nothing was restored, so the state is still the constructor's.
+            // If nothing was restored, the state is still the constructor's, and awaits its first save.
             if (!isFilled && result.entries() == 0) {
-                journal.unsaved().baseline().constructed();
+                callJournal.unsaved().baseline().constructed();
             }
             reportDone(loadedFile, result, environment.clock().nanoTime() - start);
         } catch (ReplayException | StateReadException e) {
@@ -145,10 +163,11 @@ public final class Recovery implements ReplayListener {
             loadedFile = loadSavedState(source);
             ReplayResult result = replayFrom(source);
             if (result.entries() > 0) {
-                object.types().checkWoven(self, null);
+                object.types().checkWoven(self, /* failure= */ null);
             }
             return result;
         } catch (ReplayException | StateReadException | StateRecoveryException | LinkageError failure) {
+            // If a class that is no longer woven is the cause, throw an exception that says so instead.
             object.types().checkWoven(self, failure);
             throw failure;
         }
@@ -176,7 +195,10 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** Returns whether the store holds only commands after the object's loaded state. */
+    /**
+     * Returns whether the store holds only commands after the object's loaded state: no newer file, pack or logged
+     * checkpoint, and no abort record that cancels a call within that state ({@code isTrueAt}).
+     */
     public boolean lacksOnlyCalls() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
@@ -248,14 +270,17 @@ public final class Recovery implements ReplayListener {
         }
         PackedObject.Image image = base.image();
         if (base.file() != null) {
-            journal.unsaved().volume().stateBytes(base.files().get(0).snapshot().bytes());
+            callJournal
+                    .unsaved()
+                    .volume()
+                    .stateBytes(base.files().get(0).snapshot().bytes());
         } else {
             clusterCalls.clear(); // Any calls came from a file that was passed over.
         }
         if (image != null) {
             restartDecoding();
             image.forEach(this::decode);
-            journal.unsaved().volume().stateBytes(image.bytes());
+            callJournal.unsaved().volume().stateBytes(image.bytes());
         }
         return base;
     }
@@ -279,8 +304,8 @@ public final class Recovery implements ReplayListener {
     private void decodeFromFile(int type, byte[] record) {
         if (type == EncodedRecords.CLUSTER_CALL) {
             long millis = ByteBuffer.wrap(record).getLong();
-            clusterCalls.add(
-                    new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
+            clusterCalls.add(new ReplicatedStore.TimedCall(
+                    /* index= */ 0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
         } else {
             decode(type, record);
         }
@@ -323,21 +348,28 @@ public final class Recovery implements ReplayListener {
             each.decoded(decoding);
         }
         checkAgainstClasses(decoding);
-        // Note where the replay begins, and how much journal the state has needed.
+        // Note where the replay begins.
         position = newest.position();
         isFilled = true;
         hash = newest.isAny() ? newest.hash() : baseHash;
         redoneCalls = newest.calls();
-        journal.unsaved().volume().add(newest.calls(), newest.bytes());
-        journal.unsaved().volume().image(newest.wholeBytes());
-        if (!clusterCalls.isEmpty()) {
-            replayClusterCalls(newest);
-            return;
+        // The size of the journal since the base, relative to that of the state, decides when a checkpoint is due.
+        callJournal.unsaved().volume().add(newest.calls(), newest.bytes());
+        callJournal.unsaved().volume().image(newest.wholeBytes());
+        if (clusterCalls.isEmpty()) {
+            resumeIncrementalSaves(decoding, newest, file);
+        } else {
+            replayClusterCalls(newest); // The next save has the whole state.
         }
+    }
+
+    /** Lets the next save build on the loaded state, if that is possible. */
+    private void resumeIncrementalSaves(
+            GraphDecoding decoding, LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
         // Gives the table the stored part numbers, unless a class has changed.
-        boolean keepsNumbers = decoding.know(journal.unsaved().table());
-        if (keepsNumbers && canBuildOn(newest, file)) { // The next save can be incremental.
-            journal.resume(decoding, file, position, /* inJournal= */ newest.isAny() || file == null);
+        boolean keepsNumbers = decoding.know(callJournal.unsaved().table());
+        if (keepsNumbers && canBuildOn(newest, file)) {
+            callJournal.resume(decoding, file, position, /* inJournal= */ newest.isAny() || file == null);
         }
     }
 

@@ -48,10 +48,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
     private final @Nullable UndoLog log;
 
-    /** The owner of the journal; null for a call that writes no entry of its own. */
+    /** The owner of the journal; set only in a new call or a replay, as are {@link #log} and {@link #journal}. */
     private final @Nullable JournalOwner owner;
 
-    /** The journal; null for a call that writes no entry of its own. */
     private final @Nullable Journal journal;
 
     /** The thread's state, through which the body gets its time and randomness; null for a nested or sent call. */
@@ -130,6 +129,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         Journal journal = owner.journal();
         CurrentCall current = currentCall(journal.outermost(), scope);
 
+        // There are no new inputs if this thread is already in the journal: in an enclosing call, or for a replay.
         RecordedInputs newInputs = journal.enter(current, method);
         if (newInputs == null && !journal.takeReplaying()) {
             // Nested in another call on this object, whose entry covers it.
@@ -140,7 +140,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
             // A standby replica repeats the primary's call with the same inputs, and writes no entry.
             return new CommandCall(scope, /* log= */ null, /* owner= */ null, newInputs, current, waits);
         }
-        // After a call within another scope has ended, the undo log still refers to it, so it cannot be reused.
+
+        // A new call or a replay. Only the instance of an outermost call is reused, since the undo log still refers to
+        // any other after it has ended. The field waits is final, so the one kept instance serves only calls that wait.
         boolean isReused = waits && log.depth() == 1;
         CommandCall call = isReused ? journal.outermost() : null;
         if (call == null || call.scope() != scope) {
@@ -150,12 +152,13 @@ public final class CommandCall extends JournalGate.JournaledCall {
             }
         }
         call.reset(method, newInputs, from);
+
         if (newInputs == null) {
             // A replay encodes no arguments, so written() is not called, and the body begins here.
-            journal.reachReplayed(log);
+            journal.reachReplayed(log); // Makes the same copies for a rollback as encoding the arguments did.
             call.beginBody();
         } else {
-            owner.beforeCall(log, from);
+            owner.beforeCall(log, from); // Logs the changes since the last call, which the replay will need.
             current.enter(journal, newInputs);
         }
         return call;
@@ -203,10 +206,13 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (clusterCall != null) {
             return clusterCall.arguments();
         }
-        return newInputs == null || journal == null ? null : journal.arguments(Objects.requireNonNull(method));
+        if (newInputs == null || journal == null) { // Only a new call stores its arguments.
+            return null;
+        }
+        return journal.arguments(Objects.requireNonNull(method));
     }
 
-    /** Prepares the entry, after the woven method has written the arguments and before the body runs. */
+    /** Prepares the entry of a new call, after the woven method has written the arguments and before the body runs. */
     @Override
     public void written() {
         if (clusterCall != null) {
@@ -220,7 +226,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
             argumentObjects = objects;
         }
         if (method.isAwaitedByReaders()) {
-            owner.beginsAwaited();
+            owner.beginsAwaited(); // A read without the lock is now reported as overlapping this call.
         }
         beginBody();
     }
@@ -259,10 +265,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
     public void failed(Throwable failure) {
         leave();
         if (writtenHash != null) {
-            writtenHash.end();
+            writtenHash.end(); // Releases the written values. After a success, computing the hash does that.
         }
         if (owner != null) {
-            owner.forgetReferred();
+            owner.forgetReferred(); // No entry will refer to the durable objects among the arguments.
         }
         scope().failed(failure);
     }
@@ -270,14 +276,14 @@ public final class CommandCall extends JournalGate.JournaledCall {
     @Override
     public void succeeded(@Nullable Object result) {
         leave();
-        if (changesStart != BODY_NOT_BEGUN) {
+        if (changesStart != BODY_NOT_BEGUN) { // A new call or a replay.
             write(result);
         }
         // Copy the fields first: once the scope has ended, another call may reuse this instance.
         long entry = position;
         JournaledMethod called = method;
         scope().succeeded(result);
-        if (entry == 0) {
+        if (entry == 0) { // Nothing was appended.
             return;
         }
         if (waits) {
@@ -308,11 +314,12 @@ public final class CommandCall extends JournalGate.JournaledCall {
                 Objects.requireNonNull(owner).handedOut(Objects.requireNonNull(result));
             }
             UndoLog log = Objects.requireNonNull(this.log);
-            Done done = journal.lastDone();
+            Done done = journal.lastDone(); // The journal's reusable digest, which is overwritten here.
             if (journal.isOfFirstVersion()) {
                 done.digestAsFirstVersion(log, changesStart, hashBefore, resultHash);
             } else {
                 done.digest(log, copiesStart, changesStart, hashBefore, resultHash, comparableHash());
+                // Recovery may restore an untracked collection as a tracked one, whose changes hash differently.
                 if (!isReplay && log.hasChangedTouchedCollection()) {
                     done.forgetCollections();
                 }
@@ -321,7 +328,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
             if (newInputs != null) {
                 append(journal, newInputs);
             }
-            journal.keepDone();
+            journal.keepDone(); // Makes hashAfter the hash of the journal.
         } catch (Throwable unwritten) {
             scope().failed(unwritten);
             throw unwritten;
@@ -331,10 +338,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private void append(Journal journal, RecordedInputs inputs) {
         JournalOwner object = Objects.requireNonNull(owner);
         JournaledMethod called = Objects.requireNonNull(method);
-        object.saveReferred();
+        object.saveReferred(); // The replay needs the durable objects among the arguments, so they are saved first.
         position = journal.append(called, inputs);
         if (called.isAwaitedByReaders()) {
-            object.willAwait(position);
+            object.willAwait(position); // Until the entry is durable, readers wait for it or are reported.
         }
     }
 
@@ -346,7 +353,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (writtenHash != null
                 && newInputs != null
                 && Objects.requireNonNull(owner).isChangedOutside()) {
-            writtenHash.end();
+            writtenHash.end(); // Releases the written values.
             return null;
         }
         return writtenHash;
@@ -427,7 +434,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
         @Override
         protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return first;
+            return first; // The entry's only reference: the call, which enumerates those objects.
         }
     }
 }

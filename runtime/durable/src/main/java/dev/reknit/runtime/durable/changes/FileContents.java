@@ -1,0 +1,100 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.ObjectTable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does two steps of a checkpoint file for the {@link UnsavedState}: compares all untracked
+ * {@linkplain dev.reknit.runtime.durable parts}, which completes the set of changes, and encodes those changes. The
+ * caller holds the object's lock.
+ */
+final class FileContents {
+    private final UnsavedState state;
+    private final ObjectTable table;
+    private final PendingChanges pending;
+    private final PendingVerifications verifications;
+
+    FileContents(UnsavedState state, PendingVerifications verifications) {
+        this.state = state;
+        this.table = state.table();
+        this.pending = state.pending();
+        this.verifications = verifications;
+    }
+
+    /**
+     * Adds the untracked parts that differ from their fingerprints to the pending changes.
+     *
+     * @param logsFirst whether a journal record with the changes precedes the file
+     */
+    void compareUntracked(boolean logsFirst) {
+        if (table.compares()) { // The state has untracked parts.
+            table.takeOutdated(
+                    array -> { // Arrays without a valid fingerprint count as changed.
+                        pending.changed().changed(array);
+                        pending.markFileStale();
+                    });
+        }
+        boolean writesWholeState = pending.isFileStale() && !pending.changed().isKnown();
+        if (!writesWholeState || table.comparesLittle()) { // Skips a comparison that is both useless and expensive.
+            table.compare(
+                    each -> willBeWritten(each, logsFirst),
+                    state.watchList().lateChangeReporter().andThen(pending.found));
+        }
+    }
+
+    /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
+    private boolean willBeWritten(Object part, boolean logsFirst) {
+        if (!pending.isFileStale() || !pending.changed().isKnown()) {
+            return false;
+        }
+        // The record before a file omits the parts that are in the journal already, so those still need a comparison.
+        boolean isChanged = logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part);
+        return isChanged || pending.onlyInFile().has(part);
+    }
+
+    /** Implements {@link CheckpointView#encodeFile}; {@code foreign} is null unless other processes share the object. */
+    void encode(
+            EncodedCheckpoint file,
+            Object self,
+            @Nullable ChangedParts changes,
+            long base,
+            boolean inJournal,
+            @Nullable ForeignChanges foreign) {
+        long lastLogged = table.last();
+        GraphEncoding encoding = file.encoding();
+        long root = encoding.root(self);
+        if (changes != null) {
+            changes.writeTo(encoding, /* keepsOrder= */ true);
+        }
+        if (foreign != null) {
+            foreign.fileEncoded(encoding);
+        }
+        encoding.finish();
+        file.finished(root, base);
+        boolean isFull = changes == null;
+        if (isFull) {
+            state.volume().stateBytes(file.records().bytes());
+        }
+        verifications.setFile(encoding.look(file.records().objects())); // To be verified later.
+        table.lookAtNew(); // Takes the first fingerprints of new parts.
+        // The file may never become durable, so the next record must have whatever the journal lacks of it.
+        if (inJournal) {
+            addNumberedAfter(lastLogged, encoding.written());
+        } else if (isFull) {
+            pending.allInFile();
+        } else {
+            pending.onlyInFile().add(encoding.written());
+        }
+    }
+
+    /** Marks the parts that another thread added between the record and the file as changes for the next record. */
+    private void addNumberedAfter(long lastLogged, List<Object> encoded) {
+        if (table.last() > lastLogged) {
+            encoded.stream()
+                    .filter(each -> table.isNumberedAfter(each, lastLogged))
+                    .forEach(pending.changed()::changed);
+        }
+    }
+}
