@@ -242,6 +242,7 @@ public final class AtomicGate {
             }
             Runnable commit;
             try {
+                // Created within the try, so that the unit is also rolled back if there is no memory for the lambda.
                 commit = () -> scope.succeeded(result, unit);
                 unit.applyDeferred();
             } catch (Throwable failure) {
@@ -251,7 +252,7 @@ public final class AtomicGate {
             try {
                 TransactionUnit.end(unit, meters, commit);
             } catch (RolledBackException byTheApplication) {
-                return;
+                return; // The application has chosen the rollback, so the call returns normally.
             }
             if (!method.hasCommitted) {
                 method.hasCommitted = true;

@@ -78,6 +78,9 @@ public final class BackupSchedule {
     /** The value of {@link #positionAtOpening} once the repository has been used. */
     private static final long COMPARED = -1;
 
+    /** A position that no backup exceeds. */
+    private static final long NEVER_EXCEEDED = Long.MAX_VALUE;
+
     /**
      * The delay after a failure, and before the first check for a due backup, which keeps that check out of start-up.
      */
@@ -113,7 +116,7 @@ public final class BackupSchedule {
     /**
      * The end of the journal when the store was opened. The first use of the repository compares it with the existing
      * backups, in {@link #protectBackupOfFormerStore}, and then sets it to {@link #COMPARED}. For temporary copies it
-     * starts as {@code Long.MAX_VALUE}, which no backup exceeds.
+     * starts as {@link #NEVER_EXCEEDED}.
      */
     private volatile long positionAtOpening;
 
@@ -145,7 +148,7 @@ public final class BackupSchedule {
         this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, DEFAULT_MIB_PER_SECOND) << 20;
         this.opened = environment.clock().instant();
         this.lastCompleteBackup = opened;
-        this.positionAtOpening = backsUpCopies ? Long.MAX_VALUE : source.get().durable();
+        this.positionAtOpening = backsUpCopies ? NEVER_EXCEEDED : source.get().durable();
         this.meters = new BackupMeters(environment.metrics(), name, this::ageSeconds);
         if (target.path() == null) {
             meters.offSite(this::ageSeconds);

@@ -112,7 +112,7 @@ public final class LostObjects {
             }
         }
         // The directory is the journal's list of each object's checkpoints.
-        store.awaitDurable(directory.enter(store, owner, 0, left));
+        store.awaitDurable(directory.enter(store, owner, /* number= */ 0, left));
     }
 
     /** Removes objects from a store that no application has open. */

@@ -64,7 +64,15 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     /** Writes an object as a full checkpoint into a store whose log is empty. */
     public static void write(Member object, Saved saved, Store to) {
         ReplicaImage image = ReplicaImage.read(saved.state());
-        CheckpointHeader header = new CheckpointHeader(identity(object), 0, image.hash(), image.root(), 0, true, 0, 0);
+        CheckpointHeader header = new CheckpointHeader(
+                identity(object),
+                /* number= */ 0,
+                image.hash(),
+                image.root(),
+                /* base= */ 0,
+                /* clean= */ true,
+                /* failures= */ 0,
+                /* runMillis= */ 0);
         var unused = to.writeSnapshot(0, output -> {
             output.add(CheckpointHeader.TYPE, header::write);
             image.records().forEach((type, record) -> output.add(type, data -> data.put(record)));
@@ -105,7 +113,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
             store.storage().readSnapshot(each.snapshot(), (number, type, data) -> {
                 if (type == CALL) {
                     long millis = data.getLong();
-                    later.add(new TimedCall(0, millis, takeRemaining(data)));
+                    later.add(new TimedCall(/* index= */ 0, millis, takeRemaining(data)));
                     return;
                 }
                 byte[] bytes = takeRemaining(data);

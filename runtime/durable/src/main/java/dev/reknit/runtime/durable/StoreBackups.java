@@ -47,7 +47,7 @@ public final class StoreBackups {
      * @param position the last included journal position; {@link Long#MAX_VALUE} for a time
      */
     public record Moment(Instant time, long position) {
-        /** Returns the moment at which a backup ended. */
+        /** Returns the moment at which a backup ended. Unlike other moments, it has both a time and a position. */
         public static Moment of(Backup backup) {
             return new Moment(backup.ended(), backup.position());
         }

@@ -578,7 +578,7 @@ public final class StoreRestore {
         return has;
     }
 
-    /** Returns the time up to which an archive has all calls, if that is before the requested moment; otherwise null. */
+    /** Returns the time up to which an archive has all calls; null if it reaches the requested moment. */
     private static @Nullable Instant earlyEnd(Archive archive, @Nullable Timeline timeline) {
         boolean reaches = timeline == null ? archive.asOf().equals(AS_OF_COMPLETE) : archive.reachesMoment(timeline);
         Backup base = archive.state().base();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #takeNeedsMethodDeclaration}.
  *
  * <p>A record may become durable before it is indexed, and pruning on another thread would then overlook it. So each
- * append runs between {@link #beginAppend} and {@link #endAppend}, and that thread stays before {@link #unsettledFrom}.
+ * append runs between {@link #beginAppend} and {@link #endAppend}, and pruning stops before {@link #unsettledFrom}.
  * A redo record may cover several objects, so its writer appends it itself, and calls these two methods and
  * {@link #committed} for each object.
  *
@@ -54,7 +54,10 @@ public final class ObjectLog {
     /** Whether this process has declared the object since its last checkpoint file. */
     private boolean isDeclared;
 
-    /** Whether recovery may start reading after the last declaration of methods and classes, and so miss it. */
+    /**
+     * Whether recovery may start reading after the last declaration of methods and classes, and so miss it. Every saved
+     * state sets this flag, and so does a declaration without methods.
+     */
     private boolean needsMethodDeclaration;
 
     /** Why calls are rejected; null if they are accepted. */

@@ -323,8 +323,18 @@ public final class OrderedCalls {
         CurrentCall current = CurrentCall.ofThread();
         current.enter(journal, inputs);
         // Run the call as the replay of a dummy entry, so that the gate appends nothing.
-        journal.replayNext(
-                new Entry(0, 0, inputs.millis(), inputs.nanos(), inputs.seed(), 0, 0, 0, true, null), List.of());
+        Entry dummy = new Entry(
+                /* object= */ 0,
+                /* method= */ 0,
+                inputs.millis(),
+                inputs.nanos(),
+                inputs.seed(),
+                /* before= */ 0,
+                /* after= */ 0,
+                /* collections= */ 0,
+                /* returned= */ true,
+                /* secret= */ null);
+        journal.replayNext(dummy, /* parts= */ List.of());
         Outcome outcome;
         try {
             outcome = new Outcome(method.handle().invokeExact(self, arguments), null);

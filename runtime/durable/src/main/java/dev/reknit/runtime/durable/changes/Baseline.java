@@ -116,7 +116,8 @@ public final class Baseline {
     /**
      * Makes later records build on the file that was written, unless a record is newer than the file.
      *
-     * @return whether readers need that file in order to apply later records
+     * @return whether readers need that file in order to apply later records: its position is after that of the
+     *     baseline before this call
      */
     boolean adoptFile() {
         long file = writtenFile;

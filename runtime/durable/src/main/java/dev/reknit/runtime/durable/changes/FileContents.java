@@ -54,7 +54,7 @@ final class FileContents {
         return isChanged || pending.onlyInFile().has(part);
     }
 
-    /** Implements {@link CheckpointView#encodeFile}; {@code foreign} is null unless other processes share the object. */
+    /** Implements {@link CheckpointView#encodeFile}. {@code foreign} is null outside of shared stores. */
     void encode(
             EncodedCheckpoint file,
             Object self,

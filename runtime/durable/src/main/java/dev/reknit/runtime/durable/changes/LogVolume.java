@@ -36,7 +36,8 @@ public final class LogVolume {
      */
     private static final int IMAGE_SLACK = 16 << 10;
 
-    private volatile long stateBytes;
+    /** The size of the state as its checkpoint files show it, which decides when the next file is due. */
+    private volatile long fileBytes;
 
     /**
      * The size of the last <i>image</i>, a copy of the whole state in the journal, if that copy is newer than the last
@@ -49,12 +50,12 @@ public final class LogVolume {
 
     /** Sets the size of the state, as its checkpoint files show it. Called by any thread. */
     public void stateBytes(long size) {
-        stateBytes = size;
+        fileBytes = size;
     }
 
     /** Returns the size of the last whole state that was saved. */
     public long stateBytes() {
-        return imageBytes != 0 ? imageBytes : stateBytes;
+        return imageBytes != 0 ? imageBytes : fileBytes;
     }
 
     /**
@@ -102,16 +103,16 @@ public final class LogVolume {
      * Returns whether a full checkpoint is cheaper than remembering the changed parts for an incremental checkpoint.
      */
     public boolean exceedsState() {
-        return bytes > 2 * stateBytes + FULL_CHECKPOINT_SLACK;
+        return bytes > 2 * fileBytes + FULL_CHECKPOINT_SLACK;
     }
 
     /** Returns whether the checkpoint of an object in a shared store must not be postponed any longer. */
     public boolean isOverdue() {
-        return bytes + records * RECORD_OVERHEAD > Math.max(BUSY_LIMIT, stateBytes);
+        return bytes + records * RECORD_OVERHEAD > Math.max(BUSY_LIMIT, fileBytes);
     }
 
     /** Returns whether a checkpoint is due, so that recovery fits into the heap. */
     public boolean needsCheckpoint(boolean isShared) {
-        return bytes + records * RECORD_OVERHEAD > Math.max(isShared ? SHARED_LIMIT : LIMIT, stateBytes);
+        return bytes + records * RECORD_OVERHEAD > Math.max(isShared ? SHARED_LIMIT : LIMIT, fileBytes);
     }
 }

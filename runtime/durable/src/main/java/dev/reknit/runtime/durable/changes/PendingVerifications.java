@@ -86,12 +86,11 @@ final class PendingVerifications {
      */
     private void verifyUntracked(SecondLook comparison, Consumer<Object> found) {
         comparison.lookAtKeys((collection, key) -> {}); // Discards the entries, since their collections are tracked.
-        comparison.goOn(
-                /* bytes= */ Long.MAX_VALUE, isKnownChanged, each -> {
-                    if (CopyRules.isCopied(each)) { // The part is untracked.
-                        found.accept(each);
-                    }
-                });
+        comparison.goOn(Long.MAX_VALUE, isKnownChanged, each -> {
+            if (CopyRules.isCopied(each)) { // The part is untracked.
+                found.accept(each);
+            }
+        });
     }
 
     /**

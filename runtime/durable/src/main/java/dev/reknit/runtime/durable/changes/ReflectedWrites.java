@@ -102,6 +102,7 @@ final class ReflectedWrites {
         JournalMode mode = binding.mode();
         // A record with just the effects of one call replaces no earlier call.
         boolean isOneCall = !mode.replaysCalls() && !pending.hasUnlogged() && HeldLocks.current() == null;
+        // Any other record may replace the calls since the last audit, whose writes by reflection it must then contain.
         if (isSuspect() || (callsAtLastAudit != mode.count() && !isOneCall && allowsFallbacks())) {
             auditNowOrLater(isSuspect() ? UNLIMITED : MAX_RECORD_WORK, pending.found);
         }

@@ -353,7 +353,9 @@ public final class WatchList {
         }
     }
 
-    /** Returns the size of the part that the table has compared last. A large part was skipped, and exceeds any limit. */
+    /**
+     * Returns the size of the part that the table has just compared. A large part was skipped, and exceeds any limit.
+     */
     private int bytesOfJustCompared(Object part) {
         return isLarge(part) ? Integer.MAX_VALUE : table.printedBytes();
     }

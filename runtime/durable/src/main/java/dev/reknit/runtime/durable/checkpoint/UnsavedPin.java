@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *       there are new changes.
  * </ol>
  *
- * <p>Step 1 runs on the application's threads, step 2 on the timer's, and the comparisons and checkpoints on the store's
- * checkpoint writer.
+ * <p>Step 1 runs on the application's threads, and step 2 on the timer's. The comparisons and checkpoints run on the
+ * store's checkpoint writer.
  */
 final class UnsavedPin {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -272,7 +272,7 @@ final class UnsavedPin {
                 pin();
             }
         }
-        Reference.reachabilityFence(self); // Between unpin and pin, nothing else may keep the object reachable.
+        Reference.reachabilityFence(self); // Keeps the object reachable between unpin and pin.
     }
 
     /**

@@ -248,7 +248,7 @@ public final class CommandJournal extends CallJournal {
         long position;
         try {
             if (savesReferred) {
-                referred().save(/* inOrder= */ true); // Their records precede this one, so they need no wait.
+                referred().save(/* inOrder= */ true); // Their records become durable before this one.
             }
             position = CheckpointAppender.append(object(), record, /* ofUnit= */ false);
         } catch (Throwable failure) {

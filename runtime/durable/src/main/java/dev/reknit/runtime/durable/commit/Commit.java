@@ -172,7 +172,8 @@ final class Commit implements RecordWriter {
             EncodedCheckpoint changes = each.changes();
             if (each.spilledAt != 0) {
                 // A section that only has the position of the spilled changes.
-                CommitRecord.putSection(to, log.number(), 0, each.spilledAt, 0, 0);
+                CommitRecord.putSection(
+                        to, log.number(), /* root= */ 0, /* base= */ each.spilledAt, /* hash= */ 0, /* length= */ 0);
             } else {
                 CommitRecord.putSection(
                         to,

@@ -75,13 +75,13 @@ public final class EarlyReads {
     /** Called before an outermost call or a transaction releases the lock. Arranges its wait, or reports its read. */
     public void leaving(Answer answer, @Nullable Site site) {
         // A journaled call is as durable as its own record, and a void method that changes the object is a write.
-        boolean countsAsRead = !holderAwaits && answer != Answer.JOURNALED && !(answer == Answer.VOID && holderChanged);
+        boolean isWrite = holderAwaits || answer == Answer.JOURNALED || (answer == Answer.VOID && holderChanged);
         holderAwaits = false;
         holderChanged = false;
         inAwaitedCall = false;
-        if (countsAsRead && answer == Answer.SAFE && isFsyncPending()) {
+        if (!isWrite && answer == Answer.SAFE && isFsyncPending()) {
             UndoLog.afterScopes(await);
-        } else if (countsAsRead && !reportedEarlyRead && isFsyncPending()) {
+        } else if (!isWrite && !reportedEarlyRead && isFsyncPending()) {
             UndoLog.afterScopes(() -> reportEarlyRead(site));
         }
     }

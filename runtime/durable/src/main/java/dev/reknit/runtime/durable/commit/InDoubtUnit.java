@@ -183,7 +183,7 @@ public final class InDoubtUnit {
             object.setInDoubt(/* why= */ null);
             suspended.target.resolved();
             if (isCommitted && object.isReady()) {
-                suspended.target.calls().forCommit().pending().replaced();
+                suspended.target.calls().forCommit().pending().replaced(); // The next record has the whole state.
                 if (suspended.committed != null) {
                     suspended.committed.fill(suspended.self);
                     Settling.recovered(suspended.self);

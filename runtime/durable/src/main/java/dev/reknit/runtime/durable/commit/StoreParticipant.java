@@ -145,7 +145,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      * objects could not ask the other participants for the outcome.
      */
     private void checkNotInSharedStore(AtomicUnit unit) {
-        if (store.isOfOneObject()) {
+        if (store.isOfOneObject()) { // The object is in a shared store.
             throw new RefusedCallException(unit + " was rolled back: it has changed " + store
                     + ", which was constructed with new in a shared store, together with other objects. Obtain all of"
                     + " them by Checkpoints.get, or change it in a separate call");
@@ -219,7 +219,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /** Returns whether the journal has to record a removal. A shared store deletes the object's rows instead. */
     private boolean removesAny() {
-        if (store.isOfOneObject()) {
+        if (store.isOfOneObject()) { // The object is in a shared store.
             return false;
         }
         for (int i = 0; i < objects.size(); i++) {

@@ -106,6 +106,7 @@ public final class TransactionUnit implements PendingUnit {
     public void commit() {
         Runnable commit;
         try {
+            // Created within the try, so that the unit is also rolled back if there is no memory for the lambda.
             commit = () -> scope.committed(unit);
             unit.applyDeferred();
         } catch (Throwable failure) {

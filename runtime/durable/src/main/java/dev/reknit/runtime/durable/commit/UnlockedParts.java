@@ -87,9 +87,9 @@ final class UnlockedParts {
     }
 
     /**
-     * Returns whether a locked state counts as the owner of a part. A search misses a part that the unit has dropped from
-     * that state, and the table has no number yet for one that the unit has added, so either is enough. If the unlocked
-     * object is closed, only the search counts.
+     * Returns whether a locked state counts as the owner of a part. A search misses a part that the unit has dropped
+     * from that state, and the table has no number yet for one that the unit has added, so either is enough. If the
+     * unlocked object is closed, only the search counts.
      */
     private static boolean owns(CommitView locked, Object part, CommitView unlocked) {
         return (!unlocked.isClosed() && locked.table().isKnown(part)) || locked.has(part);

@@ -337,6 +337,7 @@ public final class ObjectContext {
         return provisional && !obtainedByKey;
     }
 
+    /** Marks the object as {@linkplain #isProvisional provisional}. */
     public void provisional() {
         provisional = true;
     }

@@ -172,6 +172,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     public void committed(UndoLog log, int from, boolean settled) {
         assert context.isLocked();
         if (!settled) {
+            // If the call has committed a record, a rollback of the enclosing call commits a compensating one.
             context.endedUnsettled(/* hasCompensation= */ log.isCommitted());
         }
         if (callJournal.callEnded(log, from, settled)) {

@@ -144,7 +144,7 @@ public final class Claims {
     private static boolean closeIfProvisional(
             DurableObject holder, DurableObject claimant, @Nullable Activation activation) {
         boolean mayReplace = activation == null || activation.replacesProvisional();
-        return mayReplace && holder.origin().givesWay(claimant);
+        return mayReplace && holder.origin().givesWay(claimant); // Closes the holder if it returns true.
     }
 
     /**

@@ -52,7 +52,7 @@ final class Deletion {
             addNumbersInJournal(known);
         } catch (StoreCorruptException damaged) {
             // An erasure drops the damaged records if the packs replace them, and throws otherwise.
-            store.storage().erase((position, type, data) -> null);
+            store.storage().erase((position, type, data) -> null); // Null keeps a record as it is.
             addNumbersInJournal(known);
         }
         Map<Identity, Long> positions = new HashMap<>();

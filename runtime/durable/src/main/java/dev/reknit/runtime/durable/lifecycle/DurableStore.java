@@ -489,7 +489,8 @@ public final class DurableStore {
 
     /** Prunes the journal that checkpoint files have replaced. Called by the checkpoint writer. */
     void pruneJournal() {
-        if (!contents.leases().current().all().isEmpty()) {
+        boolean hasPacks = !contents.leases().current().all().isEmpty();
+        if (hasPacks) {
             return; // In a store with packs, only the log that the packs replace may be pruned.
         }
         unprunedCheckpoints++;

@@ -77,8 +77,8 @@ public final class Recovery implements ReplayListener {
     private boolean foundAny;
 
     /**
-     * Holds the records of the state that is being loaded. Each whole state replaces it: a chain of files that is tried,
-     * an image in a pack, or a whole state in the journal.
+     * Holds the records of the state that is being loaded. Each whole state replaces it: a chain of files that is
+     * tried, an image in a pack, or a whole state in the journal.
      */
     private @Nullable GraphDecoding decoding;
 

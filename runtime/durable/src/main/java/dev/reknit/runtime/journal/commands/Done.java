@@ -97,7 +97,7 @@ public final class Done {
      */
     boolean isAs(Entry original) {
         if (!original.returned()) {
-            return true; // An entry of the first format has no hash of its own effects.
+            return true; // The entry has the first format, which has no hash of its own effects.
         }
         // If the old values are equal, this leaves only the original's hash of the new values, in the upper bits.
         long difference = original.after() ^ replaced;

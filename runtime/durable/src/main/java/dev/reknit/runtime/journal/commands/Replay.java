@@ -276,7 +276,7 @@ public final class Replay implements RecordReader {
         if (thrown != null) {
             throw failureOfCall(position, entry, method, thrown);
         }
-        if (!journal.wasTakenBack()) {
+        if (!journal.wasTakenBack()) { // A call that was rolled back leaves nothing to compare.
             compare(position, entry, method);
         }
     }
@@ -292,7 +292,7 @@ public final class Replay implements RecordReader {
             reportDivergence(position, method.toString(), entry.after());
             return;
         }
-        if (entry.returned()) {
+        if (entry.returned()) { // An entry of the first format has no hash of its own effects.
             journal.hash(entry.after());
         }
         if (!now.isComparedWhole(entry) && !method.added() && uncompared.add(method)) {
