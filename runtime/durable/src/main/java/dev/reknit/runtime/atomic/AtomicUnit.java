@@ -40,7 +40,7 @@ public final class AtomicUnit extends HeldLocks {
     //    scope restores the objects.
     //
     // A unit can fail in four independent ways:
-    // - setRollbackOnly and failCall make its commit throw. failCall also makes the running call throw as it leaves.
+    // - setRollbackOnly and failCall make its commit throw. failCall also makes the outermost running call throw.
     // - failedHalfway rejects further calls, and the commit by an enclosing atomic call, until a savepoint is restored.
     // - takeBack has rolled the unit back, and sets aborted.
     // - The application has rolled back the outer transaction, which isRolledBack asks about.

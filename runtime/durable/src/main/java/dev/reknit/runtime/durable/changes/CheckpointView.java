@@ -92,6 +92,8 @@ public interface CheckpointView {
      */
     void forgetEvicted();
 
+    // ---- closing, and collaborators
+
     /** Stops the background work. Called by any thread. */
     void close();
 

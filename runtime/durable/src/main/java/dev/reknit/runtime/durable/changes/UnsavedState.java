@@ -244,8 +244,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     // ---- comparisons of untracked parts
     //
     // They differ in when they run and in what they can afford:
-    //   compareIfSmall      before a call         all untracked parts, if table.comparesLittle(): they are few and
-    // small
+    //   compareIfSmall      before a call         all untracked parts, if they are few and small (comparesLittle)
     //   compareBeforeCall   before a call         the watch list, which has the parts that callers have recently held
     //   compareAfterCall    before a commit       both of the above
     //   compareWhileIdle    on a timer            the watch list

@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure, {@link #restoreChanges} makes the taken changes pending again.
  *
  * <p>Three reasons alter the steps. {@code ASKED} waits until the result is durable. {@code RELEASED} and
- * {@code SHUTDOWN} are final, so they also search for writes by reflection. {@code SHUTDOWN} waits only briefly for the
- * lock, and starts no background work.
+ * {@code SHUTDOWN} are final, so they complete the search for writes by reflection at any cost. {@code SHUTDOWN} waits
+ * only briefly for the lock, and starts no background work.
  */
 final class CheckpointTask {
     /**

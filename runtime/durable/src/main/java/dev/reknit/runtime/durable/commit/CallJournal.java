@@ -37,10 +37,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  *
- * <p>The state that the constructor has left is saved only once something depends on it: a command, a transaction, or a
- * saved reference from another object. Recovery would otherwise construct the object from its key alone. The
- * <i>referred</i> objects are the durable objects that this state refers to, and that still await that first save; see
- * {@link ReferredObjects}. A parameter {@code from} is the index of a call's first entry in the undo log.
+ * <p>An unchanged object saves the state that its constructor has left only once something depends on that state: a
+ * command, a transaction, or a saved reference from another object. Without that first save, recovery would construct
+ * the object from its key alone. The <i>referred</i> objects are the durable objects that this state refers to, and
+ * that still await their first save; see {@link ReferredObjects}. A parameter {@code from} is the index of a call's
+ * first entry in the undo log.
  */
 public abstract class CallJournal implements JournalMode {
     private final ObjectContext object;
