@@ -30,10 +30,10 @@ public final class Replica {
     private boolean inSync;
 
     /**
-     * Whether the replica's whole state has been traversed since it was loaded. Objects that calls add later are
-     * watched from the start.
+     * Whether changes to the loaded state are tracked. That begins with a traversal of the whole state; objects that
+     * calls add later are tracked from the start.
      */
-    private boolean watched;
+    private boolean isTracked;
 
     /** The replica's progress in reading the store; null if its state did not come from the store. */
     private @Nullable Recovery recovery;
@@ -77,7 +77,7 @@ public final class Replica {
 
     /** Notes that this replica has its initial state, like the primary. */
     void beginInSync() {
-        apart(this::watch);
+        apart(this::markInSync);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class Replica {
             inSync = false;
             values.add(fill(image));
             Settling.recovered(self); // Runs the @AfterRecovery methods.
-            watch();
+            markInSync();
         });
         return values.get(0);
     }
@@ -121,7 +121,7 @@ public final class Replica {
             inSync = false;
             replayed[0] = replay(initialState);
             Settling.recovered(self); // Runs the @AfterRecovery methods.
-            watch();
+            markInSync();
         });
         return replayed[0];
     }
@@ -147,16 +147,16 @@ public final class Replica {
 
     private @Nullable Object[] fill(StateImage image) {
         recovery = null;
-        watched = false;
+        isTracked = false;
         place().calls().forgetState();
         return image.fill(self);
     }
 
-    /** Starts detecting changes that are made to this replica but not to the others. */
-    private void watch() {
-        if (!watched) {
+    /** Notes that this replica has the primary's state, and starts detecting changes that are made to it alone. */
+    private void markInSync() {
+        if (!isTracked) {
             place().unsaved().startTracking(self);
-            watched = true;
+            isTracked = true;
         }
         place().unsaved().markInSync();
         inSync = true;

@@ -69,7 +69,8 @@ final class ReplicaAlignment {
 
     /**
      * Copies the primary's state to a standby that is behind. If the states of the voting replicas differ, none is
-     * trusted, and the standby loads the state from the store.
+     * trusted, and the standby loads the state from the store, unless the primary has changes that may still be rolled
+     * back.
      */
     private void align(Replica behind) {
         Environment environment = replicas.environment();
@@ -147,8 +148,10 @@ final class ReplicaAlignment {
             @Override
             public void changed(Object object) {
                 Keeper keeper = Keeper.of(object);
-                found[0] |=
-                        keeper != null && (keeper == durable.unsaved().table().keeper()) == ofPrimary;
+                if (keeper != null) {
+                    boolean isOfPrimary = keeper == durable.unsaved().table().keeper();
+                    found[0] |= isOfPrimary == ofPrimary;
+                }
             }
 
             @Override

@@ -92,6 +92,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     void watch(@Nullable Object[] arguments) {
         for (Object each : arguments) {
             if (!OrderedCalls.isValue(each)) {
+                // One mutable argument suffices to encode the whole array, once.
                 long unused = new GraphEncoding(table, NOWHERE).root(arguments);
                 table.letGo(); // Makes the table's references weak.
                 return;
@@ -116,6 +117,7 @@ final class ReplicaParts implements ObjectTable.Listener {
         return any;
     }
 
+    /** Returns whether an object is a part. If it has no mark, the table is first updated with the new parts. */
     private boolean isPart(Object object) {
         // The undo log passes an Undo in place of an object that it cannot identify, which may be a part.
         if (object == self || object instanceof Undo) {

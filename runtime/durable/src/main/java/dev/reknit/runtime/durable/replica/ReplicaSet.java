@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * [2]. A hot one falls behind when it fails, or when the primary changes in a way that cannot be repeated. It then gets
  * a copy of the state: at once for a vote, otherwise after enough calls that the amortized cost of copying is constant.
  *
- * <p>Guarded by the lock of the proxy, except for {@link #call} and {@link #ship}.
+ * <p>Guarded by the lock of the proxy, except for {@link #call} and {@link #loadWarmStandbys}.
  *
  * <ol>
  *   <li>Schneider, <cite>Implementing fault-tolerant services using the state machine approach</cite>, ACM Computing
@@ -80,7 +80,7 @@ public final class ReplicaSet implements ObjectExtension {
     /** The running call. */
     private @Nullable ReplicaCall running;
 
-    /** The last atomic unit that has changed the primary. */
+    /** The last atomic unit that has changed the primary. While that unit runs, the primary cannot be replaced. */
     private @Nullable HeldLocks changedBy;
 
     /** The part of the last copy's cost that later calls have not amortized yet. */
@@ -154,7 +154,7 @@ public final class ReplicaSet implements ObjectExtension {
      */
     @Override
     public void recovered(boolean wasLoaded) {
-        ship();
+        loadWarmStandbys();
         if (isHot()) {
             // The standbys still have the initial state, so they need a copy only if the primary has another.
             StateImage image = wasLoaded || durable().unsaved().hasDiverged() ? image(primary) : null;
@@ -171,21 +171,21 @@ public final class ReplicaSet implements ObjectExtension {
 
     @Override
     public void checkpointed() {
-        ship();
+        loadWarmStandbys();
     }
 
     /**
      * Loads the newest checkpoint into the warm standbys, while calls continue. Called by the thread that has written
      * the checkpoint.
      */
-    public void ship() {
+    public void loadWarmStandbys() {
         if (standby != Standby.WARM) {
             return;
         }
         for (int i = 0; i < all.size(); i++) {
             Replica replica = all.get(i);
             DurableObject place = replica.place();
-            // Skip the primary, and any standby that is busy.
+            // Skip the primary, whose place has the proxy's lock, and any standby that is busy.
             if (place.lock() != lock && place.lock().tryLock()) {
                 try {
                     if (replica.place() == place) { // No failover has swapped the places meanwhile.
@@ -304,8 +304,8 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /**
-     * Returns whether copying the state or replaying the journal is too expensive for an attempt that will probably
-     * fail.
+     * Returns whether copying the state or replaying the journal is too expensive to try a call on an ejected replica,
+     * where it will probably fail.
      */
     boolean isLarge() {
         return durable().unsaved().table().last()
@@ -319,7 +319,10 @@ public final class ReplicaSet implements ObjectExtension {
         return votes || unamortizedBytes <= 0;
     }
 
-    /** Returns a copy of the state of a replica, and of values that may refer to that state. */
+    /**
+     * Returns a copy of the state of a replica, and of values that may refer to that state. Later calls have to
+     * amortize this copy.
+     */
     StateImage image(Replica replica, @Nullable Object... values) {
         StateImage[] taken = new StateImage[1];
         replica.apart(() -> taken[0] =

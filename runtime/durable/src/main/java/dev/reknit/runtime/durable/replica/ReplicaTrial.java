@@ -39,11 +39,11 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
     /** Executes the call of another process. Only that process reports a rollback. */
     @Override
     public Outcome makeForAnother(byte[] call, long millis) {
-        replica.forAnother(true);
+        replica.setRemoteCall(true);
         try {
             return make(call, millis);
         } finally {
-            replica.forAnother(false);
+            replica.setRemoteCall(false);
         }
     }
 

@@ -34,7 +34,10 @@ public final class ReplicatedHome implements ObjectHome {
         this.assembly = assembly;
     }
 
-    /** The store itself rejects a second instance that the application has constructed. */
+    /**
+     * Joins a new instance to the store. Returns null on success, and the identity if a container has constructed the
+     * instance while another is live. If the application constructs a second instance, the store throws instead.
+     */
     @Override
     public @Nullable Identity admit(NewObject object) {
         Identity identity = object.identity();
@@ -43,8 +46,8 @@ public final class ReplicatedHome implements ObjectHome {
         } else if (find(identity) != null) {
             return identity;
         }
-        // Recovers from the local store that this process used before it joined the cluster, if there is one.
-        store.before(identity.member(), before -> recoverFrom(before, object));
+        // The store calls back only if this process has used a local store for the class before it joined the cluster.
+        store.before(identity.member(), localStore -> recoverFrom(localStore, object));
         store.join(ReplicatedObject.construct(object.self(), object.type(), identity, store, environment));
         return null;
     }
@@ -54,35 +57,35 @@ public final class ReplicatedHome implements ObjectHome {
         return (ReplicatedObject) store.replica(identity.member());
     }
 
-    /** Frees an identity if its holder is removed, unreachable, or provisional: a container's, and still unused. */
+    /** Tries to free an identity from its <i>holder</i>, the instance that has joined the store under it. */
     private void freeIdentity(Identity identity) {
         Member member = identity.member();
-        if (isHeld(identity)) {
-            store.vacate(member);
-            // Runs the garbage collector, in case the holder is unreachable.
+        if (!releaseOrReuseHolder(identity)) {
+            store.vacate(member); // Lets the holder go if its object was removed, or if nothing else refers to it.
+            // Runs the garbage collector, in case the holder is unreachable. If the holder stays, join() throws.
             boolean unused = identity.key() != null && Collector.hasTaken(() -> store.replica(member) == null);
         }
     }
 
     /**
-     * Returns whether an instance is in the way of a new one. Releases a provisional holder, and passes any other to a
-     * running {@code Checkpoints.get}. A separate method, so that no reference to the holder stays on the stack.
+     * Deals with the holder of an identity, if there is one. Returns false if it is still in the way. A separate
+     * method, so that no reference to the holder stays on the stack during the garbage collection.
      */
-    private boolean isHeld(Identity identity) {
+    private boolean releaseOrReuseHolder(Identity identity) {
         ReplicatedObject holder = find(identity);
         Activation activation = Activation.of(identity);
         if (holder == null) {
-            return false;
+            return true;
         }
-        if (holder.isProvisional()) {
+        if (holder.isProvisional()) { // A container has constructed the holder, and nothing has used it.
             holder.release();
-            return false;
+            return true;
         }
-        if (activation != null) {
+        if (activation != null) { // Checkpoints.get is constructing the new instance, and returns the holder instead.
             activation.lostTo(holder.self());
-            return false;
+            return true;
         }
-        return true;
+        return false;
     }
 
     /** Loads an object's state from the local store that was used before the cluster, if that store has a state. */
@@ -94,10 +97,11 @@ public final class ReplicatedHome implements ObjectHome {
             DurableObject durable = assembly.assemble(new NewObject(object.self(), type, object.identity()), local);
             List<String> formerNames = local.contents().resolver().begin(object.identity(), type.formerNames());
             if (local.context().hasAnythingOf(object.identity())) {
+                // Fill the instance as a local object, and then detach it from the local store.
                 durable.listen(formerNames);
                 durable.recover(object.self());
                 durable.close();
-                durable.unsaved().table().keeper().retire();
+                durable.unsaved().table().keeper().retire(); // The replicated object may now track the parts.
             }
         } finally {
             local.close();

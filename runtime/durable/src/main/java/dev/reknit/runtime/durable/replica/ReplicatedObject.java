@@ -84,8 +84,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     private final DurableClass type;
     private final Member member;
-    /** Tracks the objects of the state. Each {@link #load} replaces it. */
+    /**
+     * Tracks the objects of the state; its {@code keeper()} is notified of writes to them. Each {@link #load} replaces
+     * it.
+     */
     private volatile ReplicaParts parts;
+
+    // ---- for the running call
 
     /** Whether a journaled call is running. Guarded by the object's lock. */
     private boolean isExecuting;
@@ -96,12 +101,14 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Opens the scope of {@link #tentatively}; created on first use. */
     private @Nullable CheckpointGate trialGate;
 
+    // ---- for the life cycle
+
     /** The reason why the object rejects calls; null while it is in use. */
     private volatile @Nullable String whyClosed;
 
     /**
-     * Whether a container has constructed the object, which may be a proxy for another instance. Cleared by the first
-     * use or lookup.
+     * Whether a container has constructed the object, which may be a proxy for another instance. Such an object is
+     * released if another instance needs its identity. Cleared by the first use or lookup.
      */
     private volatile boolean provisional;
 
@@ -109,6 +116,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private volatile @Nullable Object lookupKey;
 
     private volatile @Nullable Function<Object, ?> factory;
+
+    // ---- about the last saved or loaded state
+
     private volatile int stateBytes;
     private boolean finalFieldsDiffer;
 
@@ -156,6 +166,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         } finally {
             replica.lock.unlock();
         }
+        // Only a container instantiates a generated subclass of the durable class.
         replica.provisional = self.getClass() != type.type();
         return replica;
     }
@@ -220,12 +231,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Rejects all further calls. */
     void close(String why) {
         whyClosed = identity + " " + why;
-        parts.keeper().retire();
+        parts.keeper().retire(); // Another object may now track the parts.
     }
 
     @Override
     public void removed() {
         whyClosed = identity + " was removed; construct another object";
+        // The state is gone, so no part is flagged as it is in release(), and no later write is reported as lost.
         parts.keeper().endFinalState();
     }
 
@@ -307,7 +319,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     /** Sets whether the running call came from another process, in which case its rollback is not reported here. */
-    void forAnother(boolean value) {
+    void setRemoteCall(boolean value) {
         isRemoteCall = value;
     }
 
@@ -375,7 +387,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return locked(() -> {
             allowChanges();
             isExecuting = true;
-            // The fingerprints, by which members compare effects, follow only tentative calls.
+            // Members compare the effects of tentative calls by fingerprints. Note that this call changes the state
+            // without one.
             parts.fingerprints().changedOtherwise();
             try {
                 return calls.run(self, call, millis, parts::watch);
@@ -428,7 +441,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         if (!scope.rollBack()) {
             parts.spoil(); // The rollback was incomplete, so the state must be reloaded.
         } else if (trial.hasSaved()) {
-            parts.watchAll();
+            parts.watchAll(); // Saving has filled the table of parts from the state that is now rolled back.
         }
     }
 

@@ -33,9 +33,12 @@ final class CachingParts implements Consumer<Object> {
         }
     }
 
-    /** Returns the list that already observes the object's journal records, or else builds and registers one. */
+    /**
+     * Returns the list that already observes the object's journal records, or else builds and registers one. A reload,
+     * a checkpoint file and a record of the whole state each drop the observer.
+     */
     static CachingParts of(UnsavedState state, Object root) {
-        ForeignChanges records = state.foreign(UnsavedFields.INDEPENDENT);
+        ForeignChanges records = ObjectCopy.foreignChanges(state);
         CachingParts parts = records.observer() instanceof CachingParts known ? known : new CachingParts(state, root);
         records.observe(parts);
         return parts;
@@ -74,6 +77,7 @@ final class CachingParts implements Consumer<Object> {
                 if (isCaching(next)) {
                     action.accept(next);
                 }
+                // A trial encoding lists the objects that a part refers to.
                 table.trial().forEachHeld(next, held -> {
                     if (!table.isSaved(held) && !InstanceLock.isDurable(held)) {
                         toVisit.add(held);

@@ -72,9 +72,13 @@ final class CommittedReads {
     private record Snapshot(Object object, Image image) {}
 
     /**
-     * A version from the database, with two values that the copy had before the query. {@code known} is its image; the
-     * query fetches only the bytes that this image lacks, so the version cannot update a copy that was reloaded since.
-     * {@code lookups} is its count of lookups by key, which the query confirms.
+     * A version from the database, with two values that the copy had before the query.
+     *
+     * @param known the copy's image. The query fetches only the bytes that this image lacks, so the version cannot
+     *     update a copy that was reloaded since
+     * @param lookups how often {@code Checkpoints.get} had returned the cached object. Such a lookup makes no query,
+     *     and entitles a removed object to a new state. Once the copy has this version, those lookups are
+     *     <i>confirmed</i>: they have returned an existing object, and no longer count
      */
     private record FetchedVersion(Version version, Image known, long lookups) {}
 
@@ -99,8 +103,7 @@ final class CommittedReads {
      *   <li>If the copy is current and nothing is changing it, the getter runs on it. After a concurrent change, its
      *       result or exception is discarded.
      *   <li>If that has happened too often, or the lock stays busy, the getter runs on a snapshot.
-     *   <li>Otherwise {@link #awaitLock} has taken the lock. The copy is updated for the next pass, and the lock is
-     *       released: here after a success, and by {@link #updateOrUnlock} after a failure.
+     *   <li>Otherwise {@link #awaitLock} has taken the lock, and the copy is updated for the next pass.
      * </ul>
      */
     @Nullable
@@ -130,13 +133,11 @@ final class CommittedReads {
                 repeats++;
             } else if (repeats > MAX_REPEATS || !awaitLock(fetched.version)) {
                 return readSnapshot(getter, fetched);
-            } else if (updateOrUnlock(fetched)) {
-                lock.unlock();
-            } else {
+            } else if (!updateAndUnlock(fetched)) {
                 fetched = null; // Read the version again.
             }
         }
-        return run(getter, self);
+        return runOnEnded(getter);
     }
 
     private @Nullable Object readSnapshot(Getter getter, FetchedVersion fetched) throws Throwable {
@@ -145,13 +146,16 @@ final class CommittedReads {
         return ResultKinds.isValue(result, committed) ? result : readPart(getter, fetched);
     }
 
-    /** Runs a getter on the live object, even during a call, but not while the object catches up or is reloaded. */
+    /**
+     * Runs a getter on the live object, even during a call, but not while the object catches up or is reloaded. Each
+     * pass runs the getter if the copy is current enough, and otherwise tries to update the copy.
+     */
     private @Nullable Object readPart(Getter getter, FetchedVersion first) throws Throwable {
         long began = System.nanoTime();
         FetchedVersion fetched = first;
         while (!copy.hasEnded()) {
             long updates = copy.updates();
-            if (!ObjectCopy.isOpen(updates) && isAsCurrentAsPossible(fetched.version, began)) {
+            if (!ObjectCopy.isOpen(updates) && stopsWaitingForVersion(fetched.version, began)) {
                 try {
                     Object result = runLive(getter);
                     if (isNotUpdated(updates)) {
@@ -163,24 +167,22 @@ final class CommittedReads {
                     }
                 }
             } else if (tryLock(lock, WAIT_NANOS)) {
-                if (updateOrUnlock(fetched)) {
-                    lock.unlock();
-                } else {
+                if (!updateAndUnlock(fetched)) {
                     fetched = readVersion();
                 }
             } else if (System.nanoTime() - began > store.timeoutNanos() + READER_WAIT_NANOS) {
                 throw timeout();
             }
         }
-        return run(getter, self);
+        return runOnEnded(getter);
     }
 
     /**
      * Returns whether a getter should stop waiting for the copy to reach a version. A running call that may write has
      * locked the row, so its state is the newest. A read-only call may keep an older state, but may also be waiting for
-     * this thread, so the wait for it is limited.
+     * this thread, so the wait for it is limited. Once that limit is reached, this method sets {@link #blockedAt}.
      */
-    private boolean isAsCurrentAsPossible(Version version, long waitingSince) {
+    private boolean stopsWaitingForVersion(Version version, long waitingSince) {
         long changes = copy.changes();
         if (ObjectCopy.isOpen(changes) || version.isIn(copy.image())) {
             return true;
@@ -195,11 +197,20 @@ final class CommittedReads {
         return blockedAt == changes;
     }
 
-    /** Notes the result before the caller validates the read, so that a concurrent update cannot miss it. */
+    /**
+     * Runs a getter on the live object. If the result has a collection, the caller may iterate over it, so later
+     * updates must change a copy of it. That is noted before the read is validated, so that a concurrent update cannot
+     * miss it.
+     */
     private @Nullable Object runLive(Getter getter) throws Throwable {
         Object result = run(getter, self);
         copy.returnedByGetter(result);
         return result;
+    }
+
+    /** An object that has ended is never updated again, and rejects changes, so the read needs no validation. */
+    private @Nullable Object runOnEnded(Getter getter) throws Throwable {
+        return run(getter, self);
     }
 
     private boolean isUnchanged(long changes) {
@@ -246,6 +257,15 @@ final class CommittedReads {
         return new FetchedVersion(store.read(subject, known, SharedCall.running(store)), known, lookups);
     }
 
+    /** As {@link #updateOrUnlock}, but always releases the lock. */
+    private boolean updateAndUnlock(FetchedVersion fetched) {
+        boolean isCurrent = updateOrUnlock(fetched);
+        if (isCurrent) {
+            lock.unlock();
+        }
+        return isCurrent;
+    }
+
     /**
      * Brings the object to a version, or a later one. The caller holds the lock. Unless this method returns true, it
      * has released the lock, and the version must be read again.
@@ -280,14 +300,15 @@ final class CommittedReads {
         if (lock.tryLock()) {
             return true;
         }
-        // A call may need the monitor, which a synchronized getter holds.
-        boolean stopsWaiting = cachedSnapshot(version) != null || Thread.holdsLock(self);
+        // A call gets one wait, or none if a snapshot is at hand. It also gets none from a synchronized getter, since
+        // the call may need the monitor.
+        boolean mayWaitForCall = cachedSnapshot(version) == null && !Thread.holdsLock(self);
         long began = System.nanoTime();
-        while (!stopsWaiting || copy.isUpdating()) {
+        while (mayWaitForCall || copy.isUpdating()) {
             if (tryLock(lock, WAIT_NANOS)) {
                 return true;
             }
-            stopsWaiting = true;
+            mayWaitForCall = false;
             if (System.nanoTime() - began > store.timeoutNanos()) {
                 throw timeout();
             }

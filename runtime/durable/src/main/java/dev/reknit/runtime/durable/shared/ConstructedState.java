@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * objects that its state refers to. Only fields that are not final are reset; no object in a field is cleared.
  * Thread-safe, but the methods that read the state need the object's lock.
  *
+ * <p>An unsaved field <i>may be a cache</i> if it is merely transient. One that is injected or {@code @Ephemeral} is
+ * declared to hold something else. The <i>kept parts</i> are those that the object reaches through final fields.
+ *
  * <p><b>After a change by another process,</b> the fields return to their constructed values. These include what the
  * <i>factory</i> has injected: the application's function that constructs the object for {@code Checkpoints.get}. The
  * values are collected in three steps, so that a cache which the first recovery fills is not mistaken for an injected
@@ -45,19 +48,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #factoryReturned} adopts only the values that have changed since the second step.
  * </ol>
  *
- * <p><b>After a rollback,</b> the transient fields of the object and its {@link #keptParts} return to their values
- * before the call ({@link #captureCaches}), since they may hold services. For other parts those values are unknown, so
+ * <p><b>After a rollback,</b> the possible caches of the object and its kept parts return to their values before the
+ * call ({@link #captureCaches}), since they may hold services. For other parts those values are unknown, so
  * {@link #resetAfterRollback} resets some fields, and reports those that may be stale.
  */
 final class ConstructedState {
     private final Object self;
     private final StateTypes types;
 
-    /** The resettable fields of the object, and of the parts that its constructor has created. */
+    /** The non-final unsaved fields of the object, and of the parts that its constructor has created. */
     @GuardedBy("this")
     private final Map<Object, List<Slot>> slots = new IdentityHashMap<>(1);
 
-    /** The transient fields of the object and its {@link #keptParts}. Each call captures them. */
+    /** The slots of the object and its kept parts that may be caches. Each call captures their current values. */
     private final List<Slot> captured = new ArrayList<>(0);
 
     /** Whether the constructor has returned, and the factory has not. */
@@ -67,11 +70,11 @@ final class ConstructedState {
     /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */
     private final @Nullable StateImage image;
 
-    /** One field of one object. */
+    /** One field of one object, with its constructed value. */
     private static final class Slot {
         private final Field field;
         private final Object holder;
-        /** The value that {@link #reset} assigns: the one at the creation of this slot, or a later injected one. */
+        /** The value that the constructor has left, or the one that the factory has injected later. */
         private @Nullable Object initial;
 
         /** The value immediately after the first recovery, until the factory has returned. */
@@ -97,6 +100,18 @@ final class ConstructedState {
 
         void reset() {
             Instances.set(field, holder, initial);
+        }
+    }
+
+    /** The value that a field had before a call. */
+    private record ValueBeforeCall(
+            Field field, Object holder, @Nullable Object value) {
+        static ValueBeforeCall of(Slot slot) {
+            return new ValueBeforeCall(slot.field, slot.holder, Instances.get(slot.field, slot.holder));
+        }
+
+        void restore() {
+            Instances.set(field, holder, value);
         }
     }
 
@@ -137,22 +152,26 @@ final class ConstructedState {
 
     // ---- after a change by another process
 
-    /** Prepares a reload, because recovery expects a newly constructed object. */
-    void restore() {
-        resetUnsavedFields();
-        keptParts().forEach(each -> reset(each, UnsavedFields::mayBeCache));
+    /**
+     * Prepares a reload, because recovery expects a newly constructed object. Resets all unsaved fields of the object,
+     * and the possible caches of the kept parts, which the reload fills in place.
+     */
+    void resetForReload() {
+        resetToConstructed(self, any -> true);
+        keptParts().forEach(each -> resetToConstructed(each, UnsavedFields::mayBeCache));
         if (image != null) {
             image.fill(self);
         }
     }
 
-    /** Resets the object without its parts. That suffices after catching up, when no part has a cache. */
-    void resetUnsavedFields() {
-        reset(self, any -> true);
+    /** Resets all unsaved fields of the object. A state can catch up only if its parts have no caches. */
+    void resetAfterCatchUp() {
+        resetToConstructed(self, any -> true);
     }
 
     /** Resets fields of a part to their constructed values, or to those of a recovered part if it was added later. */
-    private synchronized void reset(Object part, Predicate<Field> selected) {
+    private synchronized void resetToConstructed(Object part, Predicate<Field> selected) {
+        // The factory may still be running, if it calls a method of the object. Keep what it has injected so far.
         factoryReturned();
         List<Slot> known = slots.get(part);
         if (known == null) {
@@ -170,9 +189,9 @@ final class ConstructedState {
         if (captured.isEmpty()) {
             return null;
         }
-        List<Slot> now =
-                captured.stream().map(each -> new Slot(each.field, each.holder)).toList();
-        return () -> now.forEach(Slot::reset);
+        List<ValueBeforeCall> values =
+                captured.stream().map(ValueBeforeCall::of).toList();
+        return () -> values.forEach(ValueBeforeCall::restore);
     }
 
     /**
@@ -183,9 +202,7 @@ final class ConstructedState {
      * @param notReset receives the names of the fields that may be stale
      */
     void resetAfterRollback(UnsavedState state, Consumer<String> notReset) {
-        // The classes of the parts that are saved field by field. ForeignChanges lists them; the argument is only
-        // needed to create that object.
-        List<Class<?>> savedClasses = state.foreign(UnsavedFields.INDEPENDENT).classes();
+        List<Class<?>> savedClasses = classesSavedByField(state);
         Predicate<Object> isPart = state.table()::isKnown;
         Set<Field> stale = new LinkedHashSet<>();
         Consumer<Field> toStale = stale::add;
@@ -194,12 +211,17 @@ final class ConstructedState {
                 .anyMatch(
                         each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache());
         if (mayPartsHaveCaches) {
-            resetParts(state, savedClasses, isPart, toStale);
+            resetCachesOfParts(state, savedClasses, isPart, toStale);
         }
         stale.forEach(each -> notReset.accept(UnsavedFields.name(each)));
     }
 
-    private void resetParts(
+    /** Returns the classes of the parts that are saved field by field. */
+    private static List<Class<?>> classesSavedByField(UnsavedState state) {
+        return ObjectCopy.foreignChanges(state).classes();
+    }
+
+    private void resetCachesOfParts(
             UnsavedState state, List<Class<?>> savedClasses, Predicate<Object> isPart, Consumer<Field> toStale) {
         boolean hasAfterRecovery =
                 hasAfterRecovery(self.getClass()) || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
@@ -212,8 +234,9 @@ final class ConstructedState {
                 if (hasAfterRecovery) {
                     fields.reportAll(toStale); // Only a recovery would set them again.
                 } else {
+                    // Resetting a flag such as "dirty" must not make an outdated collection look valid.
                     fields.dropCollectionBesideFlag(part, types, isPart);
-                    resetValues(part, fields);
+                    resetImmutableCaches(part, fields);
                 }
             }
             fields.reportMutable(part, isPart, toStale);
@@ -229,13 +252,16 @@ final class ConstructedState {
         }
     }
 
-    private synchronized void resetValues(Object part, UnsavedFields fields) {
+    /** Resets the possible caches of a part that hold an immutable value, such as a total. */
+    private synchronized void resetImmutableCaches(Object part, UnsavedFields fields) {
         if (slots.containsKey(part)) {
-            reset(part, field -> UnsavedFields.mayBeCache(field) && UnsavedFields.holdsValue(field, part));
+            resetToConstructed(part, field -> UnsavedFields.mayBeCache(field) && UnsavedFields.holdsValue(field, part));
         } else {
-            fields.resetValues(part, types);
+            fields.resetImmutableCaches(part, types); // The part was added later, and has no constructed values.
         }
     }
+
+    // ---- warning about caches that are never reset
 
     /** Names the fields of a new object and its parts that keep a mutable object. */
     static void reportNeverReset(Object constructed, Consumer<String> to) {

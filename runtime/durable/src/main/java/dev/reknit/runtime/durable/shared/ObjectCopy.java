@@ -1,7 +1,5 @@
 package dev.reknit.runtime.durable.shared;
 
-import static dev.reknit.runtime.durable.shared.UnsavedFields.INDEPENDENT;
-
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
@@ -14,7 +12,6 @@ import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
-import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.GraphDecoding;
@@ -42,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <i>catches up</i> by applying the redo records of that process. If that is not possible it is <i>reloaded</i>, which
  * keeps the Java object and its {@link LiveParts}, and recovers them under a new {@link DurableObject}. Whenever memory
  * may differ from the database, as after a failed commit or a partial catch-up, the image is <i>discarded</i>. It then
- * matches no version, so the next use reloads the object.
+ * matches no version, so the next use reloads the object. Each recovery, including that of a reload, calls back
+ * {@link #recovering} before it fills the object with a stored state, and {@link #recovered} at its end.
  *
  * <p><b>Removal.</b> A <i>lookup</i> by {@code Checkpoints.get} returns a cached object without querying the database,
  * so a reload may find that the object was removed. If there has been a lookup since the object was last seen in the
@@ -84,11 +82,19 @@ final class ObjectCopy {
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
 
-    /** Whether the state in memory is still that of the constructor. */
-    private boolean pristine;
+    // ---- for a reload that finds no state in the store
 
     /**
-     * Whether the store has had a state of the object. If it has none now, the object was removed, and is not just new.
+     * Whether the state in memory is still that of the constructor, so that the reload needs no new one. A recovery
+     * that finds no state sets this flag. Changes of other processes clear it at once, and those of this process when
+     * the next reload begins ({@link #noteOwnChanges}).
+     */
+    private boolean isPristine;
+
+    /**
+     * Whether the store has had a state of the object, so that the object was removed, and is not just new. Each
+     * recovery sets this flag to what it has found. Later commits raise it, at the same times as they clear
+     * {@link #isPristine}.
      */
     private boolean wasSaved;
 
@@ -116,7 +122,10 @@ final class ObjectCopy {
     /** Whether a method has returned a collection of the state since the last update. */
     private volatile boolean hasExposedCollection;
 
-    /** The running call's last result that contains a collection. The commit may make that collection a part. */
+    /**
+     * The running call's last result that contains a collection. A new collection becomes a part only with the commit,
+     * so {@link #endCall} tests this result again.
+     */
     private @Nullable Object unsavedResult;
 
     /** Whether the running call has rolled back changes, which a cache may still reflect. */
@@ -130,10 +139,10 @@ final class ObjectCopy {
     private long newestFileNanos;
 
     /**
-     * Whether the last update was a reload that no new checkpoint has caused. Such reloads slow down as the journal
-     * grows, so checkpoints are then not postponed.
+     * Whether the last update was a reload that found no new checkpoint file. A long journal slows such reloads down,
+     * so checkpoints are not postponed while this flag is set.
      */
-    private boolean readsWholeJournal;
+    private boolean reloadedWithoutNewFile;
 
     ObjectCopy(SharedHome home, DurableObject durable, Image image, ObjectExtension extension) {
         this.home = home;
@@ -144,7 +153,7 @@ final class ObjectCopy {
         this.durable = durable;
         this.image = image;
         this.wasSaved = isSaved(durable);
-        this.pristine = !wasSaved;
+        this.isPristine = !wasSaved;
         this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
         durable.context().extend(extension);
     }
@@ -208,12 +217,12 @@ final class ObjectCopy {
 
     private void catchUpOrReload(Version version) {
         if (catchUp(version)) {
-            readsWholeJournal = false;
+            reloadedWithoutNewFile = false;
             return;
         }
-        readsWholeJournal = true; // Stays set if the reload fails.
+        reloadedWithoutNewFile = true; // Stays set if the reload fails.
         reload(version.open());
-        readsWholeJournal = !noteNewestFile();
+        reloadedWithoutNewFile = !noteNewestFile();
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
@@ -221,32 +230,40 @@ final class ObjectCopy {
         if (!canApplyRecords()) {
             return false;
         }
-        boolean keepsImage = false;
+        boolean isImageValid = false;
         try {
             if (!version.advance(image, JournalRecord.reader(this::apply))) {
-                keepsImage = true; // The image is unchanged.
+                isImageValid = true; // The version differs by more than journal records, and nothing was applied.
                 return false;
             }
-            pristine = false;
-            wasSaved = true;
-            // If the writer declares other field types, as another version of the application may, reload instead.
-            if (!version.hasDeclarations(declarations())) {
-                return false;
-            }
-            foreignChanges().finish(returned);
-            constructed.resetUnsavedFields();
-            extension.recovered(/* foundAny= */ true);
-            keepsImage = true;
+            noteForeignRecords();
+            isImageValid = finishCatchingUp(version);
+            return isImageValid;
         } catch (RuntimeException declined) {
             // Recovery reads the same records, and reports the failure if they are at fault.
-            pristine = false;
-            wasSaved = true;
+            noteForeignRecords();
             return false;
         } finally {
-            if (!keepsImage) {
+            if (!isImageValid) {
                 image.discard();
             }
         }
+    }
+
+    /** Notes that the store has records of another process, and that some of them may have been applied. */
+    private void noteForeignRecords() {
+        isPristine = false;
+        wasSaved = true;
+    }
+
+    /** Returns false if the records' writer declares other field types, as another version of the application may. */
+    private boolean finishCatchingUp(Version version) {
+        if (!version.hasDeclarations(declarations())) {
+            return false;
+        }
+        foreignChanges().finish(returned);
+        constructed.resetAfterCatchUp();
+        extension.recovered(/* foundAny= */ true); // Notes which outboxes have messages now.
         return true;
     }
 
@@ -274,17 +291,29 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    /** Returns what applies the records of other processes, and creates it on first use. */
     private ForeignChanges foreignChanges() {
-        return durable.unsaved().foreign(INDEPENDENT);
+        return foreignChanges(durable.unsaved());
+    }
+
+    /**
+     * Returns the object that applies the records of other processes to a state, and creates it on first use. A part
+     * with unsaved fields prevents that, unless its class is listed as {@link UnsavedFields#INDEPENDENT} of the state.
+     */
+    static ForeignChanges foreignChanges(UnsavedState state) {
+        return state.foreign(UnsavedFields.INDEPENDENT);
     }
 
     // ---- reloads
 
     /**
      * Closes the current {@code DurableObject}, and recovers the same Java object from an image under a new one. If the
-     * image has no state, there are three cases: a {@link #pristine} object needs none; one that was never saved, or
-     * was looked up again, gets a new state from its factory; any other is closed as removed.
+     * image has no state, there are three cases:
+     *
+     * <ul>
+     *   <li>An object that {@link #isPristine} keeps the state of its constructor.
+     *   <li>An object that was never saved, or that was looked up again, gets a new state from its factory.
+     *   <li>Any other object ends, because it was removed.
+     * </ul>
      */
     private void reload(Image next) {
         DurableObject former = durable;
@@ -296,7 +325,7 @@ final class ObjectCopy {
                     .resolver()
                     .begin(former.identity(), former.type().formerNames());
             boolean isSaved = isSaved(successor);
-            boolean needsNewState = !isSaved && !pristine;
+            boolean needsNewState = !isSaved && !isPristine;
             StateImage initial = needsNewState ? constructAgain() : null;
             if (needsNewState && initial == null) {
                 end(removed(former.identity()));
@@ -311,7 +340,7 @@ final class ObjectCopy {
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
             refill(former, successor, initial);
-            pristine = !isSaved;
+            isPristine = !isSaved;
             wasSaved = isSaved;
             image = next;
             loading = null;
@@ -327,8 +356,7 @@ final class ObjectCopy {
     private void closeFormer(DurableObject former, Image next) {
         boolean isIntact = !image.isDiscarded();
         boolean hasUnlogged = former.unsaved().pending().hasUnlogged();
-        pristine &= !former.checkpointer().isUsed() && !hasUnlogged && isIntact;
-        wasSaved |= isIntact && isSaved(former);
+        noteOwnChanges(former, isIntact, hasUnlogged);
         boolean losesChanges = isIntact && wasSaved && hasUnlogged && findChanges(/* isThorough= */ false);
         loading = next;
         image.discard();
@@ -339,7 +367,17 @@ final class ObjectCopy {
         }
     }
 
-    private static boolean isSaved(DurableObject object) {
+    /** Brings the two flags up to date with the calls of this process. A discarded image proves nothing. */
+    private void noteOwnChanges(DurableObject former, boolean isImageIntact, boolean hasUnlogged) {
+        if (former.checkpointer().isUsed() || hasUnlogged || !isImageIntact) {
+            isPristine = false;
+        }
+        if (isImageIntact && isSaved(former)) {
+            wasSaved = true;
+        }
+    }
+
+    static boolean isSaved(DurableObject object) {
         return object.context().store().hasAnythingOf(object.identity());
     }
 
@@ -365,7 +403,7 @@ final class ObjectCopy {
         successor.origin().succeed(former.origin());
         store.claims().claim(successor);
         durable = successor;
-        pristine = false;
+        isPristine = false; // Stays cleared if the reload fails after it has begun to change the object.
     }
 
     /**
@@ -376,7 +414,7 @@ final class ObjectCopy {
     private void refill(DurableObject former, DurableObject successor, @Nullable StateImage initial) {
         ClosedParts.mark(self, former.unsaved().table().keeper());
         former.unsaved().table().keeper().retireAndRefill(() -> {
-            constructed.restore();
+            constructed.resetForReload();
             if (initial != null) {
                 initial.fill(self);
                 Settling.recovered(self); // Runs the @AfterRecovery methods.
@@ -393,13 +431,13 @@ final class ObjectCopy {
             state.share(former.parts);
         } else {
             state.share(null);
-            returned.upTo(0);
+            returned.upTo(0); // No live part is reused, so no caller has a collection of the new state.
         }
     }
 
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
-        ForeignChanges unused = foreignChanges(); // It has to see the first record of a new object.
+        ForeignChanges unused = foreignChanges(); // Created now, to see the first record of a new object.
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
@@ -424,45 +462,6 @@ final class ObjectCopy {
         }
     }
 
-    // ---- snapshots for getters
-
-    /** Creates a second instance with the state of an image, which is only for reading. Needs no lock. */
-    Object instantiate(Image state) {
-        DurableObject live = durable;
-        if (factory == null) {
-            throw new LockTimeoutException(live + " is held by the call that has loaded it. Try again");
-        }
-        Object[] created = new Object[1];
-        try (Environment.Binding here = home.environment().bind()) {
-            UndoLog.apart(() -> {
-                created[0] = Objects.requireNonNull(constructDetached());
-                DurableStore store = home.open(live.type(), live.identity(), state);
-                load(home.assemble(new NewObject(created[0], live.type(), live.identity()), store), created[0]);
-            });
-        }
-        return created[0];
-    }
-
-    /** Recovers an instance without starting to track it or to deliver its messages, and closes it. */
-    private static void load(DurableObject reader, Object instance) {
-        reader.lock().lock();
-        try {
-            reader.listen(reader.store()
-                    .contents()
-                    .resolver()
-                    .begin(reader.identity(), reader.type().formerNames()));
-            Recovery recovery = new Recovery(reader.calls(), instance);
-            recovery.load();
-            var unused = recovery.replay();
-            if (isSaved(reader)) {
-                Settling.recovered(instance);
-            }
-        } finally {
-            reader.end("it is a copy for reading. Change the object that Checkpoints.get returns");
-            reader.lock().unlock();
-        }
-    }
-
     // ---- commits and checkpoints
 
     /** Notes that the database has committed all writes of this process. */
@@ -482,6 +481,8 @@ final class ObjectCopy {
      */
     boolean findChanges(boolean isThorough) {
         UnsavedState unsaved = durable.unsaved();
+        // The first test is true for any change since the last checkpoint file. The second is true only while changes
+        // wait for a record. The watch list is suspended, so that the parts that are read do not count as handed out.
         return durable.context().isReady()
                 && unsaved.watchList()
                         .suspend(() -> unsaved.findChanges(isThorough, /* logsFirst= */ true)
@@ -493,7 +494,7 @@ final class ObjectCopy {
      * processes reload the object, whereas catching up does not depend on that size.
      */
     boolean postponesCheckpoint() {
-        return !readsWholeJournal
+        return !reloadedWithoutNewFile
                 && home.environment().clock().nanoTime() - newestFileNanos < MIN_CHECKPOINT_INTERVAL_NANOS
                 && !durable.unsaved().volume().isOverdue();
     }
@@ -586,11 +587,20 @@ final class ObjectCopy {
         }
     }
 
-    // ---- lookups by key
+    // ---- the factory, and lookups by key
 
     void constructedBy(Object requestedKey, Function<Object, ?> requestedFactory) {
         key = requestedKey;
         factory = requestedFactory;
+    }
+
+    /** Creates a second instance with the state of an image, which is only for reading. Needs no lock. */
+    Object instantiate(Image state) {
+        DurableObject live = durable;
+        if (factory == null) {
+            throw new LockTimeoutException(live + " is held by the call that has loaded it. Try again");
+        }
+        return ReadOnlyInstance.create(home, live, state, this::constructDetached);
     }
 
     void countLookup() {
@@ -601,7 +611,10 @@ final class ObjectCopy {
         return lookups.get();
     }
 
-    /** Notes that a query which followed the given number of lookups has confirmed or updated the copy. */
+    /**
+     * Notes that a query has shown the object's current state. The lookups before that query have thus returned an
+     * object that existed, and give it no new state if it is removed later.
+     */
     void confirmLookups(long earlierLookups) {
         if (earlierLookups > confirmedLookups.get()) {
             confirmedLookups.accumulateAndGet(earlierLookups, Math::max);

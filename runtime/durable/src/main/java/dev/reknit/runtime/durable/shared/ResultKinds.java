@@ -29,8 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers two questions about the result of a {@link SharedObject}'s method. Is it an immutable value, which
- * {@link CommittedReads} may take from a second instance? Does it expose a collection of the state, over which the
- * caller may be iterating when the changes of another process arrive?
+ * {@link CommittedReads} may take from a second instance of the object ({@link ReadOnlyInstance})? Does it expose a
+ * collection of the state, over which the caller may be iterating when the changes of another process arrive?
+ *
+ * <p>A <i>wrapper</i> is a record or an {@code Optional}. An <i>immutable holder</i> is a wrapper or an immutable
+ * collection.
  */
 final class ResultKinds {
     private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
@@ -56,8 +59,11 @@ final class ResultKinds {
      * and it is not compared by identity. Both instances refer to the same other durable objects.
      */
     static boolean isValue(@Nullable Object result, Object instance) {
-        if (result == null || !isImmutableHolder(result)) {
-            return result == null || (result != instance && isSimpleValue(result));
+        if (result == null) {
+            return true;
+        }
+        if (!isImmutableHolder(result)) {
+            return result != instance && isSimpleValue(result);
         }
         return !anyWithin(result, ResultKinds::isImmutableHolder, each -> each == instance || !isSimpleValue(each));
     }
@@ -104,6 +110,7 @@ final class ResultKinds {
             return isWrapper(object);
         }
         Serializer serializer = Serializers.of(object);
+        // A list from Arrays.asList has a fixed size, but its elements can be replaced.
         return serializer instanceof ImmutableCollectionSerializers
                 ? !serializer.descriptor().name().equals(Descriptor.AS_LIST)
                 : EMPTY.contains(object.getClass());

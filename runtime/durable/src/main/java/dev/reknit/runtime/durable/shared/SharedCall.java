@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The {@code Rows} of each store go through these steps:
  *
  * <ol>
+ *   <li>An atomic call may lock several rows with one statement first, which {@code reserved} notes.
  *   <li>{@code add} registers each object, once it is locked and up to date.
  *   <li>In an atomic call, the participants of the changed objects call {@code send}, and later {@code committed}.
  *   <li>When the outermost call has ended, {@link #complete} commits what no participant has sent, unless the call was
@@ -57,7 +58,8 @@ final class SharedCall implements Residence.Completion {
      * changes that were unlogged, or collected for a record. Comparing these at the end shows whether a call that did
      * not commit has left a trace.
      */
-    private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged, boolean hadPending) {}
+    private record Locked(
+            SharedObject object, Image image, long writes, boolean hadUnlogged, boolean hadCollectedChanges) {}
 
     SharedCall(@Nullable AtomicUnit unit) {
         this.unit = unit;
@@ -104,16 +106,26 @@ final class SharedCall implements Residence.Completion {
         return known;
     }
 
-    /** Rejects a change to a part that another process has removed or replaced, since it would not be saved. */
+    /**
+     * Rejects a change to a part that another process has removed or replaced, since it would not be saved. The caller
+     * may have kept such a part from before an update. There are two kinds:
+     *
+     * <ul>
+     *   <li>A woven part is an <i>orphan</i>: its mark shows that no object tracks it any longer.
+     *   <li>An unwoven part was <i>replaced</i>: a reload has created another instance, its <i>successor</i>. Changing
+     *       the old instance is allowed if the call also removes the successor, as in {@code item.done = true;
+     *       items.remove(index)}, because no outdated value then stays in the state.
+     * </ul>
+     */
     @Override
     public void beforeCommit(UndoLog log, int from) {
         if (!hasUpdatedObject) {
             return;
         }
         List<Object> written = WrittenObjects.since(log, from);
-        boolean checksReplaced = written.stream().anyMatch(this::wasReplaced) && !hasRemovedSuccessors(log, from);
+        boolean rejectsReplaced = written.stream().anyMatch(this::wasReplaced) && !hasRemovedSuccessors(log, from);
         for (Object part : written) {
-            boolean isOutdated = Keeper.isOrphan(part) || (checksReplaced && wasReplaced(part));
+            boolean isOutdated = Keeper.isOrphan(part) || (rejectsReplaced && wasReplaced(part));
             if (isOutdated && !isInLockedObject(part)) {
                 throw outdatedPart(part);
             }
@@ -134,22 +146,23 @@ final class SharedCall implements Residence.Completion {
     /** Returns whether a reload has replaced an unwoven part, which has no mark that would show it. */
     private boolean wasReplaced(Object part) {
         return !(part instanceof Marked)
-                && objects()
-                        .anyMatch(
-                                each -> each.copy().durable().unsaved().table().wasReplaced(part));
+                && objects().anyMatch(each -> tableOfParts(each).wasReplaced(part));
+    }
+
+    private static ObjectTable tableOfParts(SharedObject object) {
+        return object.copy().durable().unsaved().table();
     }
 
     /**
-     * Returns whether the successors of all replaced parts that the call has received are gone, so that no saved part
-     * lacks its changes. A <i>successor</i> is the instance that a reload has created in the place of a part. A call on
-     * several objects may only have moved a successor, so the result is then false.
+     * Returns whether the state no longer contains the successor of any replaced part that the call has received. A
+     * call on several objects may only have moved a successor to another object, so the result is then false.
      */
     private boolean hasRemovedSuccessors(UndoLog log, int from) {
         List<SharedObject> all = objects().toList();
         if (all.size() != 1) {
             return false;
         }
-        ObjectTable table = all.get(0).copy().durable().unsaved().table();
+        ObjectTable table = tableOfParts(all.get(0));
         return table.areSuccessorsRemoved(all.get(0).object(), WrittenObjects.orCopiedSince(log, from));
     }
 
@@ -211,7 +224,7 @@ final class SharedCall implements Residence.Completion {
         void add(SharedObject object, Version version, Image image) {
             transaction.add(version, image);
             hasUpdatedObject |= object.copy().updates() > 0;
-            objects.add(new Locked(object, image, image.writes(), object.hasUnlogged(), object.hasPending()));
+            objects.add(new Locked(object, image, image.writes(), object.hasUnlogged(), object.hasCollectedChanges()));
         }
 
         /** Removes an object whose changes were rolled back, and whose row is no longer locked. */
@@ -234,7 +247,7 @@ final class SharedCall implements Residence.Completion {
         void send() {
             if (!isSent) {
                 isSent = true;
-                objects.forEach(this::describe);
+                objects.forEach(this::completeRow);
                 if (transaction.outer() != null) {
                     transaction.write();
                 } else {
@@ -244,18 +257,22 @@ final class SharedCall implements Residence.Completion {
         }
 
         /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
-        private void describe(Locked locked) {
+        private void completeRow(Locked locked) {
             SharedObject object = locked.object;
             boolean isRemoved = object.isRemovedByThisThread();
             if (isRemoved) {
-                // The tombstone raises the version, by which a commit without an answer finds its outcome.
-                CheckpointDirectory.giveUp(
-                        locked.image.store(), List.of(object.copy().durable().identity()));
-                transaction.remove(locked.image);
+                writeRemoval(locked);
             }
             locked.image.describe(
                     isRemoved ? Set.of() : object.outboxesWithMessages(),
                     object.copy().declarations());
+        }
+
+        private void writeRemoval(Locked locked) {
+            // Appends a tombstone. That raises the version, by which a commit without an answer finds its outcome.
+            CheckpointDirectory.giveUp(
+                    locked.image.store(), List.of(locked.object.copy().durable().identity()));
+            transaction.remove(locked.image);
         }
 
         /** Notes that the unit has committed. */
@@ -271,12 +288,13 @@ final class SharedCall implements Residence.Completion {
          */
         private void commitRest() {
             if (isSent || transaction.outer() != null) {
-                return;
+                return; // A participant has sent the rows, or the application commits them.
             }
             if (unit == null) {
                 objects.forEach(each -> each.object.logUnlogged());
             } else if (unit.size() > 0) {
-                return; // The unit has committed elsewhere, so nothing may make it fail now.
+                // The unit has participants, but none in this store. It has committed, so nothing may fail it now.
+                return;
             }
             send();
             isCommitted = true;
@@ -311,11 +329,14 @@ final class SharedCall implements Residence.Completion {
             }
         }
 
-        /** Returns whether the call has written to an image, or has left new unsaved changes in its object. */
+        /**
+         * Returns whether a call that has not committed has written to the image, or has left new unsaved changes in
+         * the object. Unlogged changes count only where {@link #commitRest} would have logged them: outside of units.
+         */
         private boolean hasLeftTrace(Locked locked) {
             return locked.image.writes() != locked.writes
                     || (locked.object.hasUnlogged() && !locked.hadUnlogged && unit == null)
-                    || (locked.object.hasPending() && !locked.hadPending);
+                    || (locked.object.hasCollectedChanges() && !locked.hadCollectedChanges);
         }
     }
 }

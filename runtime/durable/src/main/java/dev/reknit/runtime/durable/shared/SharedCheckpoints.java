@@ -25,7 +25,9 @@ final class SharedCheckpoints {
     private final SharedHome home;
     private final SharedObject object;
     private final InstanceLock lock;
+    /** The object's state in memory. Its {@code durable()} changes with each reload. */
     private final ObjectCopy copy;
+
     private final Executor background;
 
     /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
@@ -100,7 +102,7 @@ final class SharedCheckpoints {
         }
     }
 
-    /** Runs under the row lock. */
+    /** Runs under the row lock. Returns a result only because {@link SharedObject#locked} needs one. */
     private boolean writeFile(CheckpointReason reason, boolean evenIfUnchanged) {
         DurableObject durable = copy.durable();
         // A request that is due to the journal's size may have become obsolete while it waited for the row.

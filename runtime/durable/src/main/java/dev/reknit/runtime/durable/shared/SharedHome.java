@@ -64,13 +64,15 @@ import org.jspecify.annotations.Nullable;
  * by this process, from its construction until it is released or collected. All these objects share threads, meters and
  * one view. Thread-safe.
  *
- * <p>{@link #admit} chooses between the two life cycles:
+ * <p>{@link #admit} chooses between the two life cycles. In both, {@link DurableStore#admit} calls back to claim the
+ * identity, and then recovers the object. All these steps return the <i>conflict</i>: the identity of a live object
+ * that is in the way, or null on success.
  *
  * <ul>
  *   <li>A copy is recovered from the latest committed version, and entered in {@link #copies}. It holds nothing in the
  *       database between calls, so it can simply be collected.
  *   <li>For an owned object, {@link #acquire} first excludes the other processes, and opens its store.
- *       {@link #releaseIfUnused} closes that store and ends the ownership once no instance is alive or being
+ *       {@link #releaseIfUnused} closes that store, which ends the ownership, once no instance is alive or being
  *       constructed. It is tried after a release, a garbage collection, and each construction, which may have failed.
  * </ul>
  *
@@ -171,6 +173,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         if (identity.equals(DETACHED.get())) {
             return null; // See constructDetached.
         }
+        // An earlier owned instance may be gone before its release has run. Its entry would prevent a copy.
         releaseIfUnused(identity);
         // An object is "movable" if Checkpoints.get constructs it, or the recovery of a copy that refers to it.
         if (object.replicas() == null
@@ -208,7 +211,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    /** Recovers a copy from an image, and registers it. Returns its identity if that is taken, otherwise null. */
+    /** Recovers a copy from an image, and registers it. Returns the conflict, or null on success. */
     private @Nullable Identity recoverCopy(NewObject object, VersionedStore versioned, Subject subject, Image image) {
         Identity identity = object.identity();
         DurableStore objectStore = open(object.type(), identity, image);
@@ -218,7 +221,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 if (!makeWayFor(durable) || ownedObjects.containsKey(identity)) {
                     return false;
                 }
-                objectStore.claims().claim(durable);
+                objectStore.claims().claim(durable); // Succeeds at once, since this store is new.
                 copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
                 return true;
             });
@@ -273,6 +276,9 @@ public final class SharedHome extends StoreHome implements Viewed {
             return super.adopt(object, identity, key, factory);
         }
         if (!shared.copy().durable().context().isObtainedByKey()) {
+            // At the first lookup, the superclass marks the object as obtained by key, and completes a recovery that is
+            // still waiting. Its cache entry is dropped, since it would refer to a DurableObject that the next reload
+            // replaces.
             shared.copy().betweenReloads(() -> super.adopt(object, identity, key, factory));
         }
         shared.requested(key, factory);
@@ -281,7 +287,7 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     // ---- objects that this process owns
 
-    /** Acquires an object unless this process owns it already, and recovers it. Returns as {@link #admit} does. */
+    /** Acquires an object unless this process owns it already, and recovers it. Returns the conflict, or null. */
     private @Nullable Identity admitOwned(NewObject object) {
         Identity identity = object.identity();
         if (object.replicas() == null && !Activation.isMovable(identity) && reportedAsOwned.add(identity.name())) {
@@ -330,12 +336,12 @@ public final class SharedHome extends StoreHome implements Viewed {
             Owned acquired = new Owned(DurableStore.openForOneObject(context, others), ownership, type);
             acquired.store.resolveInDoubt(loader);
             ownedObjects.put(identity, acquired);
-            checkOpen(identity);
+            checkOpen(identity); // A concurrent close() may have missed the new entry.
             return acquired;
         } catch (Throwable failure) {
             ownedObjects.remove(identity);
             stores.close(storeName);
-            ownership.store().close();
+            ownership.store().close(); // Ends the ownership.
             throw failure;
         }
     }
@@ -347,6 +353,8 @@ public final class SharedHome extends StoreHome implements Viewed {
     private @Nullable Identity claimOwned(NewObject object, DurableObject durable, DurableStore objectStore) {
         Identity identity = object.identity();
         boolean isFree = locked(identity, () -> makeWayFor(durable));
+        // The claim may wait until an earlier instance is saved or deleted, so it is made outside of the identity's
+        // lock. The entry in ownedObjects keeps copies out meanwhile.
         Identity conflict = isFree ? objectStore.claims().claim(durable) : identity;
         Owned current = ownedObjects.get(identity);
         if (conflict == null && current != null) {
@@ -356,10 +364,11 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     /**
-     * Returns whether no copy is in the way of a new object. A <i>provisional</i> copy, one that a container or a
-     * recovery has constructed and that is still unused, may be closed to make way. Any other is passed to the {@link
-     * Activation}, the construction that the runtime has started on this thread, which returns that copy instead of the
-     * new object.
+     * Returns whether a new object may take its identity, as far as copies are concerned. A <i>provisional</i> copy,
+     * one that a container or a recovery has constructed and that is still unused, may be closed to make way.
+     *
+     * <p>Any other copy stays, and the new object's constructor throws. If the runtime has started that construction,
+     * as for {@code Checkpoints.get}, the {@link Activation} learns of the copy, and returns it instead.
      */
     private boolean makeWayFor(DurableObject durable) {
         SharedObject other = liveCopy(durable.identity());
@@ -416,7 +425,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 if (known.isDrained()) {
                     known.ownership.drained();
                 }
-                Stores.of(environment).close(known.store.toString());
+                Stores.of(environment).close(known.store.toString()); // Ends the ownership.
             }
         }
         return known != null;
@@ -444,12 +453,14 @@ public final class SharedHome extends StoreHome implements Viewed {
             if (!(MovableObject.of(object) instanceof SharedObject shared)) {
                 return super.removeInUnit(identity, unit, find);
             }
-            boolean wasLocked = shared.isRetained();
+            boolean wasLockedByUnit = shared.isRetained();
             unit.lock(object, unit.site());
-            // Another call may have removed the object meanwhile. It is then closed, or has started again.
+            // Another call may have removed the object before it was locked. Then the copy is either closed, and the
+            // loop looks the object up again, or it has a new initial state, of which the store has nothing.
             if (!shared.isClosed()) {
                 ObjectContext context = shared.copy().durable().context();
-                boolean exists = wasLocked || context.store().hasAnythingOf(identity);
+                // An object that this transaction has used counts as existing, even before its first commit.
+                boolean exists = wasLockedByUnit || context.store().hasAnythingOf(identity);
                 if (exists) {
                     RemovalUndo.mark(Objects.requireNonNull(UndoLog.current()), context);
                 }
@@ -488,7 +499,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         return true;
     }
 
-    // ---- lookups, monitoring and closing
+    // ---- locks and lookups
 
     private <T> T locked(Identity identity, Supplier<T> task) {
         ReentrantLock lock = locks.get(identity, any -> new ReentrantLock());
@@ -544,6 +555,8 @@ public final class SharedHome extends StoreHome implements Viewed {
         return true;
     }
 
+    // ---- monitoring and closing
+
     @Override
     public List<StoreView> views(String called, Clock clock) {
         return List.of(new StoreView(
@@ -563,7 +576,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                         .mapToLong(StoreBean::getLongestPauseNanos)
                         .max()
                         .orElse(0),
-                0));
+                /* safePosition= */ 0));
     }
 
     /**

@@ -59,7 +59,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #locked} runs steps 2 to 4 around the runtime's own work, in a separate transaction. Checkpoints and outbox
  * deliveries use it, so nothing reaches the database without the row lock. Getters and read-only calls lock no row.
  *
- * <p>The rest of the runtime sees only this class, through one interface for each role. It delegates to an {@link
+ * <p>The rest of the runtime sees only this class, through one interface for each role; the section comments name them.
+ * {@link MovableObject} extends {@link Residence}, which the object's lock calls. This class delegates to an {@link
  * ObjectCopy}, which holds and updates the state in memory; to {@link CommittedReads}, which runs getters; and to
  * {@link SharedCheckpoints}.
  */
@@ -113,21 +114,29 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         lock.residence(this); // From now on, calls take the lock through enter or enterToRead.
     }
 
-    // ---- locking the row
+    // ---- locking the row (Residence)
 
-    /** Locks the row and the object, and updates the copy. A negative limit stands for the store's timeout. */
+    /**
+     * Locks the row and the object, and updates the copy.
+     *
+     * @param limitNanos the longest wait; negative for the store's timeout
+     * @param takeLock takes the Java lock for the caller
+     */
     @Override
     public void enter(long limitNanos, Runnable takeLock) {
         if (copy.hasEnded()) {
             takeLock.run(); // The call may read, and is rejected if it writes.
         } else {
             lockAndUpdate(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
+            // If an enclosing call is rolled back, it must restore this object's transient fields too.
             Residence.captureInOpenCall(this);
         }
     }
 
+    /** Returns with the Java lock. Unless the object has ended, it is then retained, and the call unlocks it. */
     private void lockAndUpdate(SharedCall call, long limitNanos, Runnable takeLock) {
-        // The row shows whether the object was removed, but only for the lookups by key that precede the SQL statement.
+        // Checkpoints.get returns a cached object without a query, and expects a new state if the object was removed.
+        // The SQL statement settles that for the lookups before it, so they are counted first.
         long earlierLookups = copy.lookups();
         Version version = awaitRows(
                 call,
@@ -232,7 +241,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return identity.toString();
     }
 
-    // ---- while a call retains the object
+    // ---- while a call retains the object (MovableObject)
 
     /** Returns whether this thread holds the row and the lock, which it keeps until its outermost call ends. */
     @Override
@@ -277,8 +286,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     /** Returns whether changes were collected for a record that was not written, as for a commit that was rejected. */
-    boolean hasPending() {
-        return copy.durable().unsaved().pending().mayHaveNewParts();
+    boolean hasCollectedChanges() {
+        return copy.durable().unsaved().pending().mayHaveNewParts(); // True while any collected change is unsaved.
     }
 
     /** Logs the changes that no journaled call has recorded, because another process may run the next call. */
@@ -308,13 +317,17 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         reserver.compareAndSet(Thread.currentThread(), null);
     }
 
-    // ---- the runtime's own transactions
+    // ---- the runtime's own transactions (MovableObject)
 
     @Override
     public <T> T locked(Supplier<T> task) {
         return lockedWithin(store.timeoutNanos(), task);
     }
 
+    /**
+     * Runs a task under the row lock, commits, and releases the locks that it has taken. Only runs the task if this
+     * thread has the Java lock already, or if the object has ended.
+     */
     private <T> T lockedWithin(long limitNanos, Supplier<T> task) {
         if (lock.isHeldByCurrentThread() || copy.hasEnded()) {
             return task.get();
@@ -328,7 +341,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
                 isRolledBack = false;
                 return result;
             } finally {
-                // Completing the call unlocks only a retained object, so unlock one that has ended or failed to update.
+                // lockAndUpdate has taken the Java lock without retaining the object if that has ended, or if the
+                // update has failed. The call unlocks only retained objects.
                 if (!isRetained() && lock.isHeldByCurrentThread()) {
                     lock.unlock();
                 }
@@ -366,8 +380,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     void commitLater(Runnable then) {
         BACKGROUND.execute(() -> {
             try {
-                // The empty transaction commits the record, unless the object has ended and so is not retained.
-                if (locked(this::isRetained)) {
+                if (commitEmptyTransaction()) {
                     then.run();
                 }
             } catch (FaultToleranceException unavailable) {
@@ -376,7 +389,12 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         });
     }
 
-    // ---- reads, which lock no row
+    /** Commits the records that wait in the image. Returns false if the object has ended, and so was not locked. */
+    private boolean commitEmptyTransaction() {
+        return locked(this::isRetained);
+    }
+
+    // ---- reads, which lock no row (MovableObject)
 
     @Override
     public @Nullable Object read(Getter getter) throws Throwable {
@@ -393,11 +411,12 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
+    /** Updates the copy for a read-only call. Returns with one hold of the Java lock, which the caller releases. */
     @Override
     public void enterToRead(Runnable takeLock) {
         reads.enter(takeLock);
         if (hasUncommittedInitializers()) {
-            lock.unlock();
+            lock.unlock(); // The row must be locked before the Java lock.
             commitInitializersAndLock();
         }
     }
@@ -426,12 +445,13 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     /**
      * Commits the values that a recovery has given to added fields, or adopts those that another process has committed
-     * first. Returns with the object's lock, so that no reload precedes the read.
+     * first. Returns with one hold of the Java lock, which the caller releases, so that no reload precedes the caller's
+     * read. Throws without the lock.
      */
     private void commitInitializersAndLock() {
         try {
             committedRecovery = locked(() -> {
-                lock.lock();
+                lock.lock(); // A second hold, which remains when locked() releases its own.
                 return copy.durable();
             });
         } catch (Throwable failure) {
@@ -442,7 +462,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    // ---- checkpoints
+    // ---- checkpoints (CheckpointRequests)
 
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
@@ -454,7 +474,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return checkpoints.isRequested();
     }
 
-    // ---- outboxes
+    // ---- outboxes (SharedOutboxes)
 
     /** Returns the names of the outbox fields that have undelivered messages. */
     Set<String> outboxesWithMessages() {
@@ -514,7 +534,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         });
     }
 
-    // ---- recovery and release
+    // ---- recovery (ObjectExtension) and release (MovableObject)
 
     @Override
     public void recovering(GraphDecoding state, long base, long position) {
@@ -554,7 +574,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return copy;
     }
 
-    // ---- the cache of Checkpoints.get
+    // ---- the cache of Checkpoints.get (CachedObject)
 
     @Override
     public Object object() {
@@ -596,6 +616,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return isRetained() && copy.durable().context().isRemovedInUnit();
     }
 
+    /** During this thread's call, the object counts as existing, although its first commit may still be ahead. */
     @Override
     public boolean isBeingSaved() {
         return lock.isHeldByCurrentThread();

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class SharedParticipant implements RowParticipant {
     private final SharedObject object;
     private final SharedCall.Rows rows;
+    /** The object's ordinary participant, which writes its records. */
     private final StagedParticipant journal;
+
     private boolean isTwoPhase;
     private @Nullable CommitUnknownException unknown;
     private volatile boolean settled;
@@ -40,6 +42,7 @@ final class SharedParticipant implements RowParticipant {
         this.rows = rows;
         this.journal = journal;
         if (rows.transaction().outer() != null) {
+            // As a writer, the application's transaction becomes the unit's decider.
             rows.transaction().willWrite();
         }
     }
@@ -67,9 +70,10 @@ final class SharedParticipant implements RowParticipant {
     @Override
     public void prepare(AtomicUnit unit, Participant decider) {
         OuterTransaction outer = rows.transaction().outer(); // The application's, if it has locked the row.
-        if (outer != null ? decider == outer : sharesTransactionWith(decider)) {
+        boolean commitsWithDecider = outer != null ? decider == outer : sharesTransactionWith(decider);
+        if (commitsWithDecider) { // The first two cases of the class comment.
             journal.stage(unit);
-        } else if (outer == null && decider instanceof OuterTransaction) {
+        } else if (outer == null && decider instanceof OuterTransaction) { // The third case.
             if (object.isRemovedByThisThread()) {
                 throw new RefusedCallException(unit + " was rolled back: " + name() + " can be removed only by the"
                         + " transaction that has locked its row, but this call commits in two phases. Use the store's"

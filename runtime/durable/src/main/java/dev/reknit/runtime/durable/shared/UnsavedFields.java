@@ -27,12 +27,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of one class that are not saved, such as transient ones. They may cache values that are derived from the
- * state, and that become stale when another process changes a {@link SharedObject}. Thread-safe.
+ * state of a {@link SharedObject}, but may also hold a service or listeners, which a reset would lose. Thread-safe.
  *
- * <p>A transient field may also hold a service or listeners, which a reset would lose. After a rollback, a field with
- * an immutable value, such as a cached total, is therefore reset ({@link #resetValues}), whereas a mutable object is
- * normally only reported ({@link #reportMutable}). The initial values come from a <i>prototype</i>: an empty instance
- * that is created as recovery would create it.
+ * <p>{@link ConstructedState} knows the initial values of the parts that the object's constructor has created. For
+ * parts that were added later, this class takes them from a <i>prototype</i>: an empty instance that is created as
+ * recovery would create it. Only a <i>value</i> is copied from there, which is null or an immutable object that is not
+ * compared by identity. There are two occasions:
+ *
+ * <ul>
+ *   <li>Before a reload, {@link #resetAsRecovered} resets the selected fields, whatever they hold now.
+ *   <li>After a rollback, {@link #dropCollectionBesideFlag} and then {@link #resetImmutableCaches} reset only the
+ *       fields that hold plain data. {@link #reportMutable} names the fields that may thus stay stale. If only
+ *       {@code @AfterRecovery} methods could rebuild the fields, none is reset, and {@link #reportAll} names them.
+ * </ul>
  */
 final class UnsavedFields {
     /** The classes whose unsaved fields do not depend on the state. */
@@ -46,9 +53,10 @@ final class UnsavedFields {
     };
 
     private final Class<?> type;
+    /** The unsaved fields that are not final, whether they may be caches or not. */
     private final List<Field> resettable = new ArrayList<>();
 
-    /** The transient fields that are not declared {@code @Ephemeral}. */
+    /** The unsaved fields that {@link #mayBeCache}, whether they are final or not. */
     private final List<Field> possibleCaches = new ArrayList<>();
 
     private final List<Field> savedFinals = new ArrayList<>();
@@ -66,7 +74,7 @@ final class UnsavedFields {
         }
     }
 
-    /** Sorts a field into the lists. An unsaved field counts only if the application alone maintains it. */
+    /** Sorts a field into the lists. */
     private void add(Field field) {
         boolean isFinal = Modifier.isFinal(field.getModifiers());
         FieldRole role = CapturableTypes.role(field, GeneratedClasses.bean(type));
@@ -74,10 +82,7 @@ final class UnsavedFields {
             if (isFinal) {
                 savedFinals.add(field);
             }
-        } else if (role.isLeftToApplication()
-                && !role.isRolledBack()
-                && !field.isSynthetic()
-                && !INDEPENDENT.contains(type)) {
+        } else if (isMaintainedByApplication(field, role) && !INDEPENDENT.contains(type)) {
             if (!isFinal) {
                 resettable.add(field);
             }
@@ -87,11 +92,19 @@ final class UnsavedFields {
         }
     }
 
+    /** Returns false for an unsaved field that Reknit sets or rolls back, or that the compiler has generated. */
+    private static boolean isMaintainedByApplication(Field field, FieldRole role) {
+        return role.isLeftToApplication() && !role.isRolledBack() && !field.isSynthetic();
+    }
+
     static UnsavedFields of(Class<?> type) {
         return ALL.get(type);
     }
 
-    /** Returns false if an unsaved field is declared to hold something else, such as a service or a counter. */
+    /**
+     * Returns whether an unsaved field is declared transient and nothing else. An injected or {@code @Ephemeral} field
+     * holds something other than a cache, such as a service or a counter.
+     */
     static boolean mayBeCache(Field field) {
         return DeclaredField.role(field) == FieldRole.TRANSIENT;
     }
@@ -116,8 +129,8 @@ final class UnsavedFields {
     }
 
     /**
-     * Resets a part whose constructed values are unknown to those that recovery gives a new part. A field with an
-     * initializer such as {@code new ArrayList<>()} keeps its object, which may hold listeners.
+     * Gives the selected fields of a part the values of the prototype. A field with an initializer such as {@code new
+     * ArrayList<>()} keeps its object, which may hold listeners.
      */
     void resetAsRecovered(Object part, StateTypes types, Predicate<Field> selected) {
         for (Field each : resettable) {
@@ -139,27 +152,33 @@ final class UnsavedFields {
             return;
         }
         int flagIndex = possibleCaches.get(0).getType() == boolean.class ? 0 : 1;
-        Field collectionField = possibleCaches.get(1 - flagIndex);
-        if (Instances.get(collectionField, part) instanceof Collection<?> elements
-                && Instances.get(possibleCaches.get(flagIndex), part) instanceof Boolean value
-                && !value.equals(initialValues(types)[flagIndex])
-                && initialValues(types)[1 - flagIndex] == null
+        int collectionIndex = 1 - flagIndex;
+        Field collectionField = possibleCaches.get(collectionIndex);
+        if (!(Instances.get(collectionField, part) instanceof Collection<?> elements
+                && Instances.get(possibleCaches.get(flagIndex), part) instanceof Boolean flag)) {
+            return;
+        }
+        if (flag.equals(initialValues(types)[flagIndex])) {
+            return; // The reset does not change the flag.
+        }
+        boolean isCreatedLazily = initialValues(types)[collectionIndex] == null;
+        if (isCreatedLazily
                 && resettable.containsAll(possibleCaches)
-                && elements.stream().allMatch(each -> isData(each, part, isPart))) {
+                && elements.stream().allMatch(each -> isValueOrPart(each, part, isPart))) {
             Instances.set(collectionField, part, null);
         }
     }
 
     /** Returns whether an element is null, a value or a part, as opposed to a lambda or a durable object. */
-    private static boolean isData(@Nullable Object element, Object part, Predicate<Object> isPart) {
+    private static boolean isValueOrPart(@Nullable Object element, Object part, Predicate<Object> isPart) {
         return element == null
                 || (!InstanceLock.isDurable(element)
                         && !element.getClass().isHidden()
                         && (ResultKinds.isValue(element, part) || isPart.test(element)));
     }
 
-    /** Gives the transient fields that hold immutable values those of a recovered part. */
-    void resetValues(Object part, StateTypes types) {
+    /** Gives the possible caches that hold a value, such as a total, the values of the prototype. */
+    void resetImmutableCaches(Object part, StateTypes types) {
         for (int i = 0; i < possibleCaches.size(); i++) {
             Field field = possibleCaches.get(i);
             if (!Modifier.isFinal(field.getModifiers()) && holdsValue(field, part)) {
@@ -216,7 +235,7 @@ final class UnsavedFields {
             Field field = possibleCaches.get(i);
             Object value = field.getType().isPrimitive() ? null : Instances.get(field, holder);
             if (value != null
-                    && !CopyRules.isStable(value)
+                    && !CopyRules.isStable(value) // Also excludes immutable objects that are compared by identity.
                     && !ResultKinds.isValue(value, holder)
                     && !isPart.test(value)) {
                 to.accept(field);
