@@ -12,12 +12,20 @@ import org.jspecify.annotations.Nullable;
  * The Paxos acceptor for one member. A member is passive storage, so each client runs the acceptor logic itself, using
  * compare-and-set (as in Chockler and Malkhi, "Active Disk Paxos with infinitely many processes", PODC 2002). Safe for
  * use by several threads.
+ *
+ * <p>The storage consists of numbered <i>cells</i>. Each <i>register</i>, the Paxos state of one name, has a cell. One
+ * more cell has the {@link Roll}: the list of the registers, the {@link Membership} as this member knows it, and its
+ * <i>incarnation</i>. That is a random id, which an empty store gets from the request {@code ENLIST}. A membership lists
+ * incarnations, so a store that was wiped, and has forgotten its promises, no longer votes.
  */
 final class Acceptor {
     static final int MAX_NAMES = 10_000;
 
     /** The cell that holds the member's {@link Roll}. Every register has a cell with a random positive number. */
     private static final long ROLL = 0;
+
+    /** The result of an attempt that has changed the store, or has lost a race to change it. */
+    private static final @Nullable Reply TRY_AGAIN = null;
 
     private final MemberStore store;
     private final RandomGenerator random;
@@ -42,7 +50,10 @@ final class Acceptor {
         }
     }
 
-    /** Returns null if this or a concurrent attempt has changed the store, so that the request must be retried. */
+    /**
+     * Compares the sender's membership with the member's own, and then serves the request. An attempt changes the roll
+     * at most once, and then returns {@link #TRY_AGAIN} (null), so that the next one reads the new roll.
+     */
     private @Nullable Reply attempt(Request request) throws IOException {
         Stored stored = readRoll();
         Roll roll = stored.roll;
@@ -55,15 +66,18 @@ final class Acceptor {
             return change(stored, new Roll(randomId(), ours, roll.cells()));
         }
         if (!theirs.exists()) {
+            // A sender without a membership gets only the roll, from which it learns the incarnation and the members.
             return Reply.of(Verdict.GRANTED, roll);
         }
         if (ours.exists() && ours.quorum() != theirs.quorum()) {
             return Reply.stranger(roll, "it belongs to another quorum");
         }
         if (ours.epoch() > theirs.epoch()) {
-            return Reply.of(Verdict.OVERTAKEN, roll);
+            return Reply.of(Verdict.OVERTAKEN, roll); // The sender learns the newer membership from the roll.
         }
         boolean isMember = theirs.has(roll.incarnation());
+        // A member adopts a newer membership. So does a removed one, which then redirects senders with its address. A
+        // store that never belonged to the quorum stays free to join any.
         if (ours.epoch() < theirs.epoch() && (isMember || ours.exists())) {
             return change(stored, new Roll(roll.incarnation(), theirs, roll.cells()));
         }
@@ -92,7 +106,7 @@ final class Acceptor {
             }
             register = after(request, register, now);
             if (!store.replace(cell, bytes, register.bytes())) {
-                return null;
+                return TRY_AGAIN;
             }
         }
         return new Reply(Verdict.GRANTED, roll, register, now - register.sinceMillis(), "");
@@ -112,13 +126,17 @@ final class Acceptor {
      * installs a new membership sees every name that an older membership can still use.
      */
     private @Nullable Reply enrol(String name, Stored stored) throws IOException {
+        // A full store must still allow a change of members, which has a register, and copies all others to new
+        // members.
         boolean changesMembers = name.equals(Reconfiguration.REGISTER)
                 || stored.roll.membership().isJoint();
         if (stored.roll.cells().size() >= MAX_NAMES && !changesMembers) {
             return Reply.failed("it has " + MAX_NAMES + " names, and takes no more; use another quorum for " + name);
         }
         long cell = randomId();
-        return store.replace(cell, null, Register.BLANK.bytes()) ? change(stored, stored.roll.with(name, cell)) : null;
+        return store.replace(cell, null, Register.BLANK.bytes())
+                ? change(stored, stored.roll.with(name, cell))
+                : TRY_AGAIN;
     }
 
     private Stored readRoll() throws IOException {
@@ -131,10 +149,10 @@ final class Acceptor {
         return known;
     }
 
-    /** Tries to replace the roll. Returns null in either case, so that the request is attempted again. */
+    /** Tries to replace the roll. The next attempt finds out whether this or a concurrent change has won. */
     private @Nullable Reply change(Stored before, Roll next) throws IOException {
         boolean unused = store.replace(ROLL, before.bytes, next.bytes());
-        return null;
+        return TRY_AGAIN;
     }
 
     private long randomId() {

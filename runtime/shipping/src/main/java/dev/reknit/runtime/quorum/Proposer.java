@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
  * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A failed round
- * throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout.
+ * throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout. Each reply has the
+ * member's {@link Roll}: its random id (<i>incarnation</i>), its membership, and the names of its registers.
  *
  * <p>Never blocks. Safe for use by several threads.
  *
@@ -119,7 +120,8 @@ final class Proposer {
     }
 
     /**
-     * Returns the names of all registers that may have a value. Afterwards, no older membership can create a register.
+     * Returns the names of all registers that may have a value. The request also makes a majority adopt the current
+     * membership, so that afterwards no older membership can create a register.
      */
     CompletableFuture<SortedSet<String>> names() {
         return rounds.persist(() -> membership().thenCompose(members -> vote(Request.of(Step.DESCRIBE, members))))

@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  *   <li>The new membership is decided, and sent to a majority of its members.
  * </ol>
  *
- * <p>A wiped store rejoins as a new member at the same address.
+ * <p>A wiped store rejoins as a new member at the same address. Each reply has the member's {@link Roll}, with its id
+ * and the membership that it knows. {@code DESCRIBE} asks for the roll, and announces the membership of the request.
  */
 final class Reconfiguration {
     static final String REGISTER = "members";
@@ -127,16 +128,17 @@ final class Reconfiguration {
     }
 
     /** Performs steps 2 and 3 for a joint membership; for any other, only ensures that a majority knows it. */
-    private CompletableFuture<Membership> finish(Membership joint) {
-        if (!joint.isJoint()) {
-            // Until a majority has learned the decision, other processes still need the former members.
-            return proposer.names().thenApply(heard -> joint);
+    private CompletableFuture<Membership> finish(Membership decided) {
+        if (!decided.isJoint()) {
+            // Asking a majority for its names also sends it the membership. Until a majority has learned the decision,
+            // other processes still need the former members.
+            return proposer.names().thenApply(heard -> decided);
         }
         return proposer.names()
                 .thenCompose(this::rewrite)
-                .thenCompose(all -> decide(joint.settled()))
+                .thenCompose(all -> decide(decided.settled()))
                 // Notify the removed members too: they redirect processes that still use their addresses.
-                .thenCompose(next -> rounds.askAll(joint.places(), Request.of(Step.DESCRIBE, next))
+                .thenCompose(next -> rounds.askAll(decided.places(), Request.of(Step.DESCRIBE, next))
                         .thenCompose(any -> finish(next)));
     }
 

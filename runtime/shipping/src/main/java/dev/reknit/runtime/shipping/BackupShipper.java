@@ -148,7 +148,7 @@ final class BackupShipper {
                 Set<String> lost = sweeper.sweep(shipped, millis);
                 sweptMillis = millis;
                 if (!lost.isEmpty()) {
-                    upload.replace(lost);
+                    upload.markLost(lost);
                     send(currentTerm, millis);
                 }
             }

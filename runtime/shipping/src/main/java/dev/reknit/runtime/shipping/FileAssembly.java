@@ -19,8 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes shipped files into a folder. Each object is downloaded once, several at a time, and fsyncs are batched. */
 final class FileAssembly implements AutoCloseable {
+    /** The number of zero bytes that are written at once. */
     private static final int ZEROS = 1 << 20;
+
+    /** The size of the objects that are downloaded together. */
     private static final long WINDOW_BYTES = 16 << 20;
+
+    /** The number of files that are fsynced together. */
     private static final int BATCH = 128;
 
     private final Folder folder;
@@ -35,8 +40,12 @@ final class FileAssembly implements AutoCloseable {
     /** A file to assemble. A new one gets a temporary name until it is durable; an existing one is updated in place. */
     private final class Target {
         final String name;
-        final String written;
+        /** The name under which the file is written. */
+        final String workingName;
+
         final ShippedFile wanted;
+
+        /** Whether zeros must be written from the end of the shipped content up to the file's size. */
         final boolean needsPadding;
 
         /** The number of extents that remain to be written. */
@@ -45,7 +54,7 @@ final class FileAssembly implements AutoCloseable {
         Target(String name, ShippedFile wanted, @Nullable ShippedFile before) {
             this.name = name;
             this.wanted = wanted;
-            written = existing.contains(name) ? name : name + SmallFiles.UNFINISHED;
+            workingName = existing.contains(name) ? name : name + SmallFiles.UNFINISHED;
             needsPadding = before == null || before.end() > wanted.end() || before.size() != wanted.size();
         }
     }
@@ -63,7 +72,7 @@ final class FileAssembly implements AutoCloseable {
     void plan(String name, ShippedFile wanted, @Nullable ShippedFile before) throws IOException {
         Target target = new Target(name, wanted, before);
         Set<Extent> had = before == null ? Set.of() : Set.copyOf(before.extents());
-        try (DataFile file = existing.contains(target.written) ? folder.open(target.written) : null) {
+        try (DataFile file = existing.contains(target.workingName) ? folder.open(target.workingName) : null) {
             long at = 0;
             for (Extent each : wanted.extents()) {
                 if (file == null || (!had.contains(each) && !each.isIn(file, at))) {
@@ -86,6 +95,7 @@ final class FileAssembly implements AutoCloseable {
                 window.addAll(objects.next());
                 bytes += window.get(window.size() - 1).extent.objectBytes();
             }
+            // Prefetch the objects into the download's cache.
             Parallel.map(
                     window.stream().map(each -> each.extent.object()).distinct().toList(),
                     Parallel.TRANSFERS,
@@ -103,7 +113,9 @@ final class FileAssembly implements AutoCloseable {
     private DataFile file(Target target) throws IOException {
         DataFile file = open.get(target);
         if (file == null) {
-            file = existing.contains(target.written) ? folder.open(target.written) : folder.create(target.written);
+            file = existing.contains(target.workingName)
+                    ? folder.open(target.workingName)
+                    : folder.create(target.workingName);
             open.put(target, file);
         }
         return file;
@@ -136,8 +148,8 @@ final class FileAssembly implements AutoCloseable {
             return true;
         });
         for (Target each : complete) {
-            if (!each.written.equals(each.name)) {
-                folder.rename(each.written, each.name);
+            if (!each.workingName.equals(each.name)) {
+                folder.rename(each.workingName, each.name);
             }
         }
         complete.clear();

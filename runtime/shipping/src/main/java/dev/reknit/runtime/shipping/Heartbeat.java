@@ -74,6 +74,7 @@ record Heartbeat(
                     in.readLong(),
                     in.readLong(),
                     in.readBoolean(),
+                    // The heartbeat of an earlier release may end before either of the remaining fields.
                     in.available() > 0 && in.readBoolean(),
                     in.available() > 0 ? in.readUTF() : "");
         } catch (IOException damaged) {
@@ -96,14 +97,13 @@ record Heartbeat(
     static boolean isAlive(Site site, long token, Clock clock, ShippingListener listener) throws IOException {
         Heartbeat first = read(site, token);
         Duration interval = first == null ? ShippingSettings.defaultHeartbeat(site) : first.interval;
-        Duration silence = Collections.max(List.of(interval, first == null ? OF_TAILS : interval))
-                .multipliedBy(3)
-                .dividedBy(2)
-                .plus(LATENESS);
-        // The age of the heartbeat proves nothing: the clocks of the two hosts may differ.
+        // A holder without a heartbeat object may send tails instead.
+        Duration longest = first == null ? Collections.max(List.of(interval, OF_TAILS)) : interval;
+        Duration silence = longest.multipliedBy(3).dividedBy(2).plus(LATENESS);
         if (first != null && first.isLast) {
             return false;
         }
+        // Wait for a change. The age of the heartbeat proves nothing, since the clocks of the two hosts may differ.
         Set<String> objects = first == null ? Set.copyOf(site.list()) : Set.of();
         for (long began = clock.nanoTime(); clock.nanoTime() - began < silence.toNanos(); ) {
             listener.progress();

@@ -50,12 +50,16 @@ final class LossGuard {
         }
         Map<String, StoreFiles.Part> parts = new TreeMap<>();
         local.forEach(each -> parts.put(each.name(), each));
+        // After an erasure, the site must not keep earlier segments, which may have the erased records.
         if (!upload.followsErasure()) {
             lostSegments(local.get(0).name())
                     .forEach(each -> parts.put(each, upload.substitute(each, "the file is missing")));
         }
-        Folder view = new View(
-                parts.keySet(), pin.position() < pin.first() ? folder : StoreFiles.until(folder, pin.position()));
+        // The audit must not see the records that the running store has appended since it was pinned.
+        boolean hasNoRecords = pin.position() < pin.first();
+        Folder pinned = hasNoRecords ? folder : StoreFiles.until(folder, pin.position());
+        // The view lists the live key set, so each audit sees the substitutes so far, which may need further files.
+        Folder view = new View(parts.keySet(), pinned);
         for (List<Flaw> missing = audit(view); !missing.isEmpty(); missing = audit(view)) {
             for (Flaw each : missing) {
                 if (parts.containsKey(each.file()) || !upload.names().contains(each.file())) {
@@ -69,16 +73,18 @@ final class LossGuard {
     }
 
     /**
-     * Returns the segments before {@code oldest} that were lost, and that the site has. The store prunes a segment only
-     * after the site has dropped it, except on a full disk, and records that exception.
+     * Returns the segments before {@code oldest} that were lost, and that the site has. Normally the store prunes a
+     * segment only after the site has dropped it. On a full disk it prunes earlier, and notes up to which segment;
+     * those were not lost.
      */
     private List<String> lostSegments(String oldest) throws IOException {
         Predicate<String> isEarlier = each -> StoreLayout.isSegment(each) && each.compareTo(oldest) < 0;
-        boolean adjoins =
+        // The site's earlier segments lead up to the local journal only if it has the oldest local one too.
+        boolean continuesSite =
                 upload.names().contains(oldest) && folder.list().stream().noneMatch(isEarlier);
         String prunedBefore = StoreLayout.prunedBefore(folder);
         Predicate<String> isLost = isEarlier.and(each -> each.compareTo(prunedBefore) >= 0);
-        return adjoins ? upload.names().stream().filter(isLost).toList() : List.of();
+        return continuesSite ? upload.names().stream().filter(isLost).toList() : List.of();
     }
 
     private List<Flaw> audit(Folder view) {
@@ -87,10 +93,11 @@ final class LossGuard {
                     .flatMap(each -> each.missingFiles(view, keys).stream())
                     .toList();
         } catch (StoreException e) {
+            // Damage has its own exception, and an I/O failure has a cause.
             if (e instanceof StoreCorruptException || e.getCause() != null) {
                 throw e;
             }
-            // The audit cannot read the store, because the application has bound the store with its own encryption
+            // Otherwise the audit cannot read the store, because the application has bound it with its own encryption
             // keys. The grace period still protects the files at the site.
             return List.of();
         }

@@ -17,13 +17,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a folder at one moment, and the site objects that hold their bytes.
+ * The files of a folder at one moment, and the site objects that hold their bytes. A stored manifest is an
+ * <i>index</i>, which begins a <i>generation</i>. Each {@link Tail} after it adds the changes of one shipment.
  *
  * @param name the name of its last index or tail
  * @param position the last journal position
  * @param millis everything acknowledged before this time is included, by the clock of the primary
- * @param writtenMillis the start of the grace period of the previous generation; later than {@code millis} in a
- *     takeover
+ * @param writtenMillis when the index was written, which starts the grace period of the previous generation; later
+ *     than {@code millis} in a takeover
  * @param followsErasure whether earlier generations hold erased data, and so get no grace period
  * @param history that of the store; the original for a backup repository
  */
@@ -81,9 +82,11 @@ record Manifest(
 
     /** Opens this state of a store. Closing its files leaves the site open. */
     JournalCopy open(Download download, @Nullable String copyId) throws IOException {
+        // The original history is certain only for the original store, whose copy id is empty; null means unknown.
+        boolean isHistoryRecorded = !history.equals(History.ORIGINAL) || "".equals(copyId);
         return new JournalCopy(
                 ForwardingFolder.borrow(new ShippedFolder(download, files)),
-                new CopyInfo(history, position, copyId, !history.equals(History.ORIGINAL) || "".equals(copyId)),
+                new CopyInfo(history, position, copyId, isHistoryRecorded),
                 asOf(download.site()));
     }
 
@@ -103,12 +106,13 @@ record Manifest(
 
     static Manifest of(byte[] bytes, ObjectName name) throws IOException {
         DataInputStream in = Checksummed.read(bytes, WITH_HISTORY, name.toString());
+        int version = bytes[0];
         long position = in.readLong();
         long millis = in.readLong();
-        long written = bytes[0] > 1 ? in.readLong() : millis;
-        boolean followsErasure = bytes[0] > 1 && in.readBoolean();
-        SortedMap<String, ShippedFile> files = readFiles(in, bytes[0]);
-        History history = bytes[0] < WITH_HISTORY ? History.ORIGINAL : History.read(in);
+        long written = version > 1 ? in.readLong() : millis;
+        boolean followsErasure = version > 1 && in.readBoolean();
+        SortedMap<String, ShippedFile> files = readFiles(in, version);
+        History history = version < WITH_HISTORY ? History.ORIGINAL : History.read(in);
         return new Manifest(name, position, millis, written, files, followsErasure, history);
     }
 

@@ -33,6 +33,7 @@ final class PinnedStore extends ForwardingStore {
     /** The number of the newest snapshot in the pin. Later ones may be deleted at once. */
     private long newestPinned;
 
+    /** The argument of the last call of {@link #prune}, which {@link #pruneRest} repeats. */
     private long lastPruneRequest;
 
     /** The highest durable position to which pruning was ever requested. A pin needs no journal before it. */

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShippedStore extends ForwardingStore {
     private final Shipping shipping;
-    private final long openedAt;
+
+    /** The durable position when the store was opened. {@link #durable} never falls below it. */
+    private final long positionAtOpen;
+
     private final AtomicLong appended = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -27,7 +30,7 @@ final class ShippedStore extends ForwardingStore {
     ShippedStore(Shipping shipping) {
         super(shipping.store());
         this.shipping = shipping;
-        openedAt = store.durable();
+        positionAtOpen = store.durable();
     }
 
     @Override
@@ -49,7 +52,7 @@ final class ShippedStore extends ForwardingStore {
 
     private void acknowledge(long position) {
         if (ending) {
-            ending = shipping.catchUp();
+            ending = shipping.catchUp(); // After a failure, later calls do not try again.
         }
         shipping.awaitAcknowledgeable(position);
     }
@@ -60,7 +63,7 @@ final class ShippedStore extends ForwardingStore {
      */
     @Override
     public long durable() {
-        return Math.min(store.durable(), Math.max(openedAt, shipping.safe()));
+        return Math.min(store.durable(), Math.max(positionAtOpen, shipping.safe()));
     }
 
     @Override
@@ -104,6 +107,7 @@ final class ShippedStore extends ForwardingStore {
         shipping.settle();
     }
 
+    /** Ships the remaining records. Unlike {@link #end}, also stops shipping and closes the store. */
     @Override
     public void close() {
         if (!closed.getAndSet(true)) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * recovery can open it. Files are shipped byte for byte, so encrypted data stays encrypted.
  *
  * <p>Most shipments are a {@link Tail} with the changes. After a failure, and when tails have piled up, a
- * {@link Manifest} begins a new generation. An unchanged store causes no request.
+ * {@link Manifest}, also called an index, begins a new generation. An unchanged store causes no request.
  *
  * <p>This class starts no threads. One thread ships, a second may sweep, and a third may send heartbeats.
  *
@@ -147,7 +147,7 @@ final class Shipper {
             }
         }
         Set<String> lostObjects = lost.getAndSet(Set.of());
-        upload.replace(lostObjects);
+        upload.markLost(lostObjects);
         if (pin.erasures() != erasures) {
             erasures = pin.erasures();
             cursor = new LogCursor(folder);
@@ -168,13 +168,13 @@ final class Shipper {
             to.distrustUnsent();
         }
         List<StoreFiles.Part> segments = cursor.advance(pin.first(), pin.position());
-        List<StoreFiles.Part> log = to.verify(segments);
-        Shipped shipped = new Shipped(pin, log.get(0).name());
+        List<StoreFiles.Part> verifiedSegments = to.verify(segments);
+        Shipped shipped = new Shipped(pin, verifiedSegments.get(0).name());
         boolean onlyLogGrew = before != null
                 && before.firstSegment.equals(shipped.firstSegment)
                 && before.pin.snapshots().equals(pin.snapshots())
                 && !to.needsIndex();
-        List<StoreFiles.Part> parts = onlyLogGrew ? log : allFiles(to, segments, pin);
+        List<StoreFiles.Part> parts = onlyLogGrew ? verifiedSegments : allFiles(to, segments, pin);
         Upload.Generation current = generation;
         if (before == null || to.needsIndex()) {
             current = to.index(pin.position(), millis, parts, () -> {
@@ -187,15 +187,17 @@ final class Shipper {
             parts.forEach(each -> deleted.remove(each.name()));
             to.tail(pin.position(), millis, parts, List.copyOf(deleted), () -> checkHolds(pin));
         }
-        confirm(currentTerm);
+        confirm(currentTerm); // The shipment counts only if no takeover has begun before it was written.
         generation = current;
         return shipped;
     }
 
-    private List<StoreFiles.Part> allFiles(Upload to, List<StoreFiles.Part> log, Pin pin) throws IOException {
-        List<StoreFiles.Part> parts = new ArrayList<>(log);
+    /** Verifies the local segments and the pinned snapshots, and adds the files that only the site still has. */
+    private List<StoreFiles.Part> allFiles(Upload to, List<StoreFiles.Part> segments, Pin pin) throws IOException {
+        List<StoreFiles.Part> parts = new ArrayList<>(segments);
         for (Snapshot each : pin.snapshots()) {
-            parts.add(new StoreFiles.Part(Snapshot.file(each.number()), each.bytes(), each.bytes(), 0));
+            parts.add(new StoreFiles.Part(
+                    Snapshot.file(each.number()), each.bytes(), /* end= */ each.bytes(), /* next= */ 0));
         }
         return Objects.requireNonNull(guard).complete(to.verify(parts), pin);
     }

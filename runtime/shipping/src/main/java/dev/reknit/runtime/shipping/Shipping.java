@@ -307,9 +307,10 @@ final class Shipping implements ShippingListener {
      */
     void awaitAcknowledgeable(long position) {
         backlog.add(position);
-        if (!hasLease() || !isShippedEnough(position)) {
+        if (!isLeaseSatisfied() || !isShippedEnough(position)) {
             awaitLeaseAndSite(position);
         }
+        // A record that the site has is part of any takeover, so it is acknowledged even if shipping has failed since.
         if (position > backlog.shipped()) {
             check();
         }
@@ -319,12 +320,12 @@ final class Shipping implements ShippingListener {
         long began = System.nanoTime();
         boolean interrupted = false;
         try {
-            while (!hasLease() || !isShippedEnough(position)) {
+            while (!isLeaseSatisfied() || !isShippedEnough(position)) {
                 check();
                 if (closed) {
                     throw new StoreException("The store in " + store + " is closed.", null);
                 }
-                boolean waitsForSite = hasLease();
+                boolean waitsForSite = isLeaseSatisfied();
                 // A site that makes progress without failures may take any time.
                 long waited = waitsForSite && trouble == null ? silentNanos(began) : System.nanoTime() - began;
                 if (waited > settings.patience().toNanos()) {
@@ -358,7 +359,8 @@ final class Shipping implements ShippingListener {
         return backlog.shipped() > 0;
     }
 
-    private boolean hasLease() {
+    /** Returns whether calls need not wait for the lease: it is held, not configured, or replaced by the site. */
+    private boolean isLeaseSatisfied() {
         return lease == null || lease.isHeld() || resigned;
     }
 
@@ -421,8 +423,8 @@ final class Shipping implements ShippingListener {
     }
 
     /**
-     * Ships right after an erasure, before the next erasure can invalidate the pin again. Does not wait for a site that
-     * is known to be unavailable.
+     * Ships right after an erasure, because the next erasure would abort a shipment that is still reading the files.
+     * Does not wait for a site that is known to be unavailable.
      */
     void afterErasure() {
         if (trouble == null) {

@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings {@code reknit.store.<name>.ship.…} ({@code docs/disaster-recovery.md}).
  *
+ * @param every the longest pause between shipments
  * @param maxLossNanos {@link Long#MAX_VALUE} if calls never wait
+ * @param patience how long a call waits for the site or the lease before the store fails
+ * @param guard the quorum whose lease the store needs, if any
  * @param backups the folder of the store's backups; null if it has none, or they are remote
+ * @param grace how long the site retains superseded states
  * @param heartbeat zero for the default of the site
  */
 record ShippingSettings(
@@ -44,17 +48,12 @@ record ShippingSettings(
     static final Set<String> WORDS =
             Set.of(TO, EVERY, MAX_LOSS, TIMEOUT, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
 
+    /** Reads the {@code ship} properties in {@code settings}. {@code store} has those of the store as a whole. */
     static ShippingSettings of(StoreSettings settings, StoreSettings store) {
         String backups = store.textOfPart("backup.to");
         String members = settings.text(QUORUM, "");
         Duration lease = within(settings, LEASE, Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofHours(1));
-        String loss = settings.text(MAX_LOSS, "");
-        long maxLoss = loss.isEmpty() && members.isEmpty()
-                ? Long.MAX_VALUE
-                : loss.equals("0")
-                        ? 0
-                        : within(settings, MAX_LOSS, Duration.ZERO, Duration.ZERO, LONGEST)
-                                .toNanos();
+        long maxLoss = parseMaxLoss(settings, /* hasQuorum= */ !members.isEmpty());
         return new ShippingSettings(
                 within(settings, EVERY, Duration.ofSeconds(1), Duration.ofMillis(1), LONGEST),
                 maxLoss,
@@ -71,6 +70,18 @@ record ShippingSettings(
                         ? Duration.ZERO
                         : within(settings, HEARTBEAT, Duration.ZERO, Duration.ofMillis(100), Duration.ofHours(1)),
                 FolderStoreSettings.of(store).keys());
+    }
+
+    /** Returns the loss limit. By default there is none, but with a quorum no loss is allowed. */
+    private static long parseMaxLoss(StoreSettings settings, boolean hasQuorum) {
+        String loss = settings.text(MAX_LOSS, "");
+        if (loss.isEmpty() && !hasQuorum) {
+            return Long.MAX_VALUE;
+        }
+        return loss.equals("0")
+                ? 0
+                : within(settings, MAX_LOSS, /* otherwise= */ Duration.ZERO, Duration.ZERO, LONGEST)
+                        .toNanos();
     }
 
     private static Duration within(

@@ -15,7 +15,11 @@ import java.util.concurrent.FutureTask;
  */
 final class SiteFile extends ReadFile {
     private static final int BLOCK = 1 << 20;
+
+    /** An object up to this size is fetched as one block, and a read of at least this size counts as large. */
     private static final int SMALL = 64 << 10;
+
+    /** The number of initial reads that are exact whatever their size. */
     private static final int EXACT_READS = 2;
 
     private final Site site;
@@ -41,7 +45,7 @@ final class SiteFile extends ReadFile {
     @Override
     public synchronized int read(long position, ByteBuffer into) throws IOException {
         long end = Math.min(size, position + into.remaining());
-        boolean isExact = size > SMALL && (reads++ < EXACT_READS || (end - position >= SMALL && exactBytes < BLOCK));
+        boolean isExact = size > SMALL && countReadAndTestExact(end - position);
         exactBytes += isExact ? Math.max(0, end - position) : 0;
         long at = position;
         while (at < end) {
@@ -55,6 +59,12 @@ final class SiteFile extends ReadFile {
             at += length;
         }
         return (int) (at - position);
+    }
+
+    /** Returns whether a read is one of the first, or is large while the exact reads amount to less than a block. */
+    private boolean countReadAndTestExact(long length) {
+        boolean isInitial = reads++ < EXACT_READS;
+        return isInitial || (length >= SMALL && exactBytes < BLOCK);
     }
 
     /** Returns the block that contains a position, and starts to prefetch if it follows the previous block. */

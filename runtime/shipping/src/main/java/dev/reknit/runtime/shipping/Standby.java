@@ -35,14 +35,17 @@ import org.jspecify.annotations.Nullable;
  * the folder has a {@link StandbyMark}, and no application opens it for writing. An interrupted operation resumes when
  * it is repeated.
  *
- * <p>The <i>site</i> is the storage to which the <i>primary</i> ships its store, and the repositories with its backups.
- * It retains several states of the store, called <i>generations</i>. The primary ships during a numbered {@linkplain
- * Terms term}, and writes a heartbeat meanwhile. A takeover has these steps:
+ * <p>The <i>site</i> is the storage to which the <i>primary</i> ships its store, and the repositories with its backups;
+ * each of these is a <i>cargo</i>. It retains several states of the store, called <i>generations</i>, each of which
+ * begins with an <i>index</i> of the files. The primary ships during a {@linkplain Terms term}, whose number is its
+ * <i>token</i>, and writes a heartbeat meanwhile. A {@link Ticket} in the primary's folder says which terms are its
+ * own. A term's <i>guard</i> names the quorum whose lease the primary needs, if any. A takeover has these steps:
  *
  * <ol>
  *   <li>It fetches and checks the store, and acquires the lease from the quorum if the primary needed one.
  *   <li>It <i>fences</i> the primary by beginning the next term, and fetches what has arrived meanwhile.
- *   <li>It writes that state to the site as the first index of its own term, and removes the standby mark.
+ *   <li>It writes that state to the site as the first index of its own term, and records the <i>cut</i>: the position
+ *       after which the former primary's records are abandoned. Then it removes the standby mark.
  * </ol>
  *
  * <p>Methods throw a {@link StoreException} if they fail. Must be used by one thread at a time.
@@ -184,7 +187,8 @@ public final class Standby implements AutoCloseable {
                 throw new IOException("that store was not shipped there; name the site that its ship.to names");
             }
             long cut = terms.cutAfter(ticket.token());
-            return cut >= 0 ? cut : requireShipped(store.latest()).position();
+            boolean wasTakenOver = cut >= 0;
+            return wasTakenOver ? cut : requireShipped(store.latest()).position();
         });
     }
 
@@ -244,24 +248,33 @@ public final class Standby implements AutoCloseable {
     private @Nullable Manifest fetch(Folder folder, Download download, Predicate<String> ours) throws IOException {
         StandbyMark before = StandbyMark.in(folder);
         if (!before.equals(marks.get(download))) {
-            download.forgetFolder();
+            download.forgetFolder(); // Another process has written there, so the known contents are not to be trusted.
         }
-        Manifest fetched = download.into(folder, ours, next -> {
-            checkContinued(before, next, folder);
-            before.changing().saveIn(folder);
-            StoreLayout.deleteBounds(folder);
-        });
+        Manifest fetched = download.into(folder, ours, next -> beginChanges(folder, before, next));
         if (fetched != null && !StandbyMark.in(folder).whole()) {
-            Term term = Objects.requireNonNullElse(
-                    terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
-            StoreLayout.resetBounds(folder);
-            fetched.history().saveIn(folder);
-            StandbyMark after = new StandbyMark(
-                    term.token(), term.claim(), fetched.position(), true, new SecureRandom().nextLong());
-            after.saveIn(folder);
-            marks.put(download, after);
+            marks.put(download, completeChanges(folder, fetched));
         }
         return fetched;
+    }
+
+    /** Marks a folder as incomplete, before the download changes its files. */
+    private void beginChanges(Folder folder, StandbyMark before, Manifest next) throws IOException {
+        checkContinued(before, next, folder);
+        before.changing().saveIn(folder);
+        StoreLayout.deleteBounds(folder); // The recorded ends of the journal no longer fit the new segments.
+    }
+
+    /** Marks a folder as a complete copy of a state, and returns that mark. */
+    private StandbyMark completeChanges(Folder folder, Manifest fetched) throws IOException {
+        // If the site has lost the term's object, only its token is known.
+        Term term = Objects.requireNonNullElse(
+                terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
+        StoreLayout.resetBounds(folder);
+        fetched.history().saveIn(folder);
+        long writer = new SecureRandom().nextLong(); // Distinguishes this mark from those of other processes.
+        StandbyMark after = new StandbyMark(term.token(), term.claim(), fetched.position(), /* whole= */ true, writer);
+        after.saveIn(folder);
+        return after;
     }
 
     private void checkContinued(StandbyMark mark, Manifest next, Folder folder) throws IOException {
@@ -399,6 +412,7 @@ public final class Standby implements AutoCloseable {
         publishTakeover(term, state, history);
         history.saveIn(folder);
         copyHolderMetadata(folder, term, state);
+        // The new ticket makes the takeover's term the folder's own, so that the store may ship to this site.
         Ticket.NONE.holding(term, site, history).saveIn(folder);
         release(folder);
     }
@@ -406,7 +420,8 @@ public final class Standby implements AutoCloseable {
     /** Writes the first indexes of a takeover, for the backups and the store, and records where it cuts the journal. */
     private void publishTakeover(Term term, Manifest last, History history) throws IOException {
         for (String each : BackupShipper.cargoes(site)) {
-            Manifest kept = new Download(site, each).latestIfWhole(reportedWhenFetched -> {});
+            // A damaged repository is skipped. Its damage is reported to whoever fetches it.
+            Manifest kept = new Download(site, each).latestIfWhole(damage -> {});
             if (kept != null) {
                 writeFirstIndex(term, each, kept, History.ORIGINAL);
             }
@@ -445,6 +460,7 @@ public final class Standby implements AutoCloseable {
         // Workflow runs may resume here only if this state has everything that the previous holder has shipped.
         boolean isComplete = !isEarlierState && beat.position() <= state.position();
         if (beat.letsRunsResume() && isComplete) {
+            // The existence of this empty file permits that.
             SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
         }
     }
@@ -515,8 +531,9 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Records the copies that a restore has seen, before it writes to a folder. The restored store abandons no other
-     * records at its site.
+     * Records, before a restore writes to a folder, how far it has seen each history in the given copies. The restored
+     * store may later discard the records at its site up to these positions. If the site has further calls, the store
+     * refuses to ship there.
      *
      * @param ownEnd the last position of the store that is replaced; it counts if that store was shipped
      */

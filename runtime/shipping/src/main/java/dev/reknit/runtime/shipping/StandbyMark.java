@@ -13,7 +13,7 @@ import java.io.IOException;
  * The state of a standby's folder. It is stored in the marker file that prevents applications from writing there.
  *
  * @param token the token of the term that shipped the contents; 0 if no fetch has completed
- * @param claim the claim of that term
+ * @param claim the random id of that term; 0 if it is unknown
  * @param whole false while a fetch is in progress
  * @param writer a random id of the last process that wrote to the folder
  */
@@ -47,7 +47,7 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
 
     static boolean hasNoRecords(Folder folder) throws IOException {
         if (folder.list().stream().filter(StoreLayout::isData).count() > 1) {
-            return false;
+            return false; // An empty journal has a single file.
         }
         Verification found = Verification.of(folder);
         return found.last() == 0 && found.flaws().isEmpty() && found.snapshots().isEmpty();
@@ -63,9 +63,15 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
             return true;
         }
         Terms.Term own = terms.read(token);
-        boolean isSameStore =
-                own == null || own.isLost() || claim == 0 ? next.name().token() >= token : own.claim() == claim;
-        return isSameStore && (next.position() >= position || terms.cutAfter(token) >= 0);
+        // Compare the term's id if both sides know it. Otherwise only the order of the terms can be checked.
+        boolean isSameStore = (own != null && !own.isLost() && claim != 0)
+                ? own.claim() == claim
+                : next.name().token() >= token;
+        return isSameStore && (next.position() >= position || wasTakenOver(terms));
+    }
+
+    private boolean wasTakenOver(Terms terms) throws IOException {
+        return terms.cutAfter(token) >= 0;
     }
 
     /** Returns the mark for the time during which a fetch changes the folder. */

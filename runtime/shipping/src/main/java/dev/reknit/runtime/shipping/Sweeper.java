@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Sweeper {
-    private static final int SAMPLES = 4;
+    private static final int QUARTERS = 4;
     private static final long SCRUB_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long SCRUB_BYTES = 16 << 20;
     private static final int SCRUB_OBJECTS = 30;
@@ -93,6 +93,7 @@ final class Sweeper {
                     .filter(each -> needed.containsKey(each) && !verified.containsKey(each))
                     .forEach(toVerify::add);
         }
+        // Only the objects that are intact end up in the map verified.
         Parallel.map(
                 List.copyOf(toVerify),
                 Parallel.TRANSFERS,
@@ -184,7 +185,7 @@ final class Sweeper {
                 sampled.clear();
             } else if (now - next.millis < graceMillis) {
                 boolean endsRun = each.name.token() != next.name.token();
-                long quarter = each.millis * SAMPLES / graceMillis;
+                long quarter = each.millis * QUARTERS / graceMillis;
                 boolean isFirstInQuarter = sampled.add(List.of(quarter, endsRun));
                 boolean isPrevious = next.name.equals(current.name);
                 boolean endsPreviousRun = endsRun && next.name.token() == current.name.token();

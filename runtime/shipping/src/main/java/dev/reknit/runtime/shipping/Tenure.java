@@ -30,15 +30,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>term</i> is one holder's period of shipping; see {@link Terms}. Its <i>token</i> is its sequence number, and
  * its <i>claim</i> a random id, by which the store's {@link Ticket} recognizes the term as its own. The <i>guard</i>
  * describes the quorum lease that the holder needs, if any. A {@link History} is one line of a store's journal; a
- * restore or a takeover branches off a new one. Throughout, {@code last} is the last term at the site, and {@code
- * there} is the state or index that the site has.
+ * restore or a takeover branches off a new one. A term is <i>lost</i> if the site shows only its token.
+ * Throughout, {@code last} is the last term at the site, and {@code index} the newest list of the files there.
+ *
+ * <p>A restore records in the ticket how far it has <i>seen</i> each history, and so which records it abandons on
+ * purpose. {@code seen()} is null after a restore by an earlier release, which counts as having seen everything.
  *
  * <p>{@link #begin} creates the next term after three checks:
  *
  * <ol>
  *   <li>{@link #check}: the last term is the store's own, or the store was restored as the successor of the one that
  *       the site has.
- *   <li>{@link #checkContinues}: the store has all records of the site, or its restore has seen the missing ones.
+ *   <li>{@link #reconcileRecords}: the store has all records of the site, or its restore has seen the missing ones.
+ *       This step also sets the position from which shipping continues, or the {@link #cut}.
  *   <li>{@link #checkIsAbandoned}: no process that runs on a copy of this folder still holds the last term.
  * </ol>
  *
@@ -84,7 +88,7 @@ final class Tenure {
     /** The number of erasures that have begun since the store was opened. */
     private long erasures;
 
-    // ---- Set by checkContinues, for the term that is about to begin
+    // ---- Set by reconcileRecords, for the term that is about to begin
 
     /**
      * The last position that the store shares with the history that it replaces at the site, or {@link #NO_CUT} if it
@@ -166,7 +170,7 @@ final class Tenure {
                 if (hasShippedThere && site.read(REFILL) == null) {
                     throw new IOException(GONE);
                 }
-                shipped(0, 0);
+                shippedNothing();
             }
             Term term = claimTermAfter(last);
             if (terms.begin(term)) {
@@ -183,7 +187,7 @@ final class Tenure {
     }
 
     private void prepareToFollow(Term last) throws IOException {
-        checkContinues(last);
+        reconcileRecords(last);
         if (mayBelongToAnotherProcess(last)) {
             checkIsAbandoned(last);
         }
@@ -246,62 +250,71 @@ final class Tenure {
             return last;
         }
         Download download = new Download(site, ObjectName.STORE);
-        Manifest there = isRestored() || isNew() ? download.newestIndex() : null;
-        if (there != null && isCopyOf(last, download, there)) {
+        // Another holder has the last term. Only a restored or a new store has to be compared with the data.
+        Manifest index = isRestored() || isNew() ? download.newestIndex() : null;
+        if (index != null && isCopyOf(last, download, index)) {
             throw refusals.copyOfShippedStore(last);
         }
-        if (there != null && isRestored() && supersedesTheSite(download, there)) {
-            return last;
+        if (index != null && isRestored() && supersedesTheSite(download, index)) {
+            return last; // The restore has made this store the successor.
         }
-        rejectUnreplacedHistory(download, there);
+        rejectUnreplacedHistory(download, index);
+        throw displacedOrForeign(last);
+    }
+
+    /** Returns the failure for a store that was taken over if it once had a term here, and otherwise is a stranger. */
+    private StoreFailedException displacedOrForeign(Term last) throws IOException {
         Term next = terms.read(ticket().token() + 1);
         boolean hadTermThere = ticket().owns(terms.read(ticket().token()));
         if (!hadTermThere) {
-            throw refusals.anotherStore(last);
+            return refusals.anotherStore(last);
         }
-        throw takenOver(next == null || ticket().owns(next) ? last : next);
+        return takenOver(next == null || ticket().owns(next) ? last : next);
     }
 
     /** Returns whether this is a copy of the store at the site, which no restore has declared its successor. */
-    private boolean isCopyOf(Term last, Download download, Manifest there) throws IOException {
+    private boolean isCopyOf(Term last, Download download, Manifest index) throws IOException {
         Map<Long, Long> seen = ticket().seen();
         boolean hasRestoreSeenSite = isRestored()
-                && (seen == null || seen.containsKey(there.history().id()));
+                && (seen == null || seen.containsKey(index.history().id()));
         if (hasRestoreSeenSite) {
             return false;
         }
         Heartbeat beat = Heartbeat.latest(site, last.token());
-        return !copyId.equals(beat == null ? "" : beat.copyId()) && isSameStore(download, there);
+        return !copyId.equals(beat == null ? "" : beat.copyId()) && isSameStore(download, index);
     }
 
     /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
-    private boolean supersedesTheSite(Download download, Manifest there) throws IOException {
+    private boolean supersedesTheSite(Download download, Manifest index) throws IOException {
         // The ticket names the folder's former history, even if an interrupted restore has deleted the history files.
-        boolean wasInThisFolder = isRestored() && there.history().id() == ticket().history();
-        return (wasInThisFolder || history.supersedes(there.history())) && isSameStore(download, there);
+        boolean wasInThisFolder = isRestored() && index.history().id() == ticket().history();
+        return (wasInThisFolder || history.supersedes(index.history())) && isSameStore(download, index);
     }
 
     /** Throws if this store was restored, and the site has it in a history that the restore has not replaced. */
-    private void rejectUnreplacedHistory(Download download, @Nullable Manifest there) throws IOException {
-        if (there != null && isRestored() && there.history().id() != history.id() && isSameStore(download, there)) {
-            throw refusals.unreplacedHistory(there.history());
+    private void rejectUnreplacedHistory(Download download, @Nullable Manifest index) throws IOException {
+        if (index != null && isRestored() && index.history().id() != history.id() && isSameStore(download, index)) {
+            throw refusals.unreplacedHistory(index.history());
         }
     }
 
-    private boolean isSameStore(Download download, Manifest there) throws IOException {
-        return StoreLayout.id(new ShippedFolder(download, there.files())) == StoreLayout.id(folder);
+    private boolean isSameStore(Download download, Manifest index) throws IOException {
+        return StoreLayout.id(new ShippedFolder(download, index.files())) == StoreLayout.id(folder);
     }
 
     // ---- Check 2: which records the site has
 
-    /** Rejects this store if shipping it would remove data that the site has, unless a restore has asked for that. */
-    private void checkContinues(Term last) throws IOException {
+    /**
+     * Rejects this store if shipping it would remove data that the site has, unless a restore has asked for that. Sets
+     * {@link #cut}, {@link #abandonedUpTo} and the shipped position, which check 3 and {@link #begin} read.
+     */
+    private void reconcileRecords(Term last) throws IOException {
         Download download = new Download(site, ObjectName.STORE);
         Heartbeat beat = Heartbeat.read(site, last.token());
-        Manifest there = download.latestIfWhole(reportedByTheUpload -> {});
+        Manifest state = download.latestIfWhole(reportedByTheUpload -> {});
         // If the latest state is damaged, an index may still show its history, and the heartbeat its last position.
-        Manifest index = there == null ? download.newestIndex() : there;
-        long siteEnd = Math.max(there == null ? 0 : there.position(), beat == null ? 0 : beat.position());
+        Manifest index = state == null ? download.newestIndex() : state;
+        long siteEnd = Math.max(state == null ? 0 : state.position(), beat == null ? 0 : beat.position());
         if (index != null) {
             adoptHistoryIfUnknown(index);
         }
@@ -309,28 +322,45 @@ final class Tenure {
         long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
         cut = NO_CUT;
 
-        // A restored store replaces the history at the site, from the shared position on.
         boolean isReplacement = index == null ? isRestored() : supersedesTheSite(download, index);
         if (isReplacement) {
             rejectUnseenRecords(download, index, shared, siteEnd);
-            cut = Math.min(shared, siteEnd);
-            abandonedUpTo = siteEnd;
-            shipped(0, 0);
-            return;
+            replaceAfter(shared, siteEnd);
+        } else {
+            rejectIfBehind(download, index, shared, siteEnd);
+            continueAt(siteEnd, last, download, state);
         }
+    }
 
-        // Any other store must have everything that the site has.
+    /** Lets a restored store replace the history at the site, after the position that the two share. */
+    private void replaceAfter(long shared, long siteEnd) {
+        cut = Math.min(shared, siteEnd);
+        abandonedUpTo = siteEnd;
+        shippedNothing();
+    }
+
+    /**
+     * Throws unless the store has all records of the site. Only those count that it had when it was opened after its
+     * last term ({@code resumedAt}), since it may have written other records at the later positions.
+     */
+    private void rejectIfBehind(Download download, @Nullable Manifest index, long shared, long siteEnd)
+            throws IOException {
         if (siteEnd > Math.min(shared, ticket().resumedAt())) {
             rejectUnreplacedHistory(download, index);
             throw refusals.olderCopy(siteEnd, Math.min(shared, ticket().resumedAt()));
         }
-        if (last.isLost() && there != null && !isSameStore(download, there)) {
+    }
+
+    /** Continues the journal at the site. {@code state} is the latest state there; null if it is damaged or missing. */
+    private void continueAt(long siteEnd, Term last, Download download, @Nullable Manifest state) throws IOException {
+        // A lost term has no claim, so only the store's id shows that the data is this store's.
+        if (last.isLost() && state != null && !isSameStore(download, state)) {
             throw refusals.anotherStoreOfUnknownHolder();
         }
-        if (there != null && there.position() < siteEnd) {
-            listener.siteDamage("the shipments after position " + there.position() + " are missing");
+        if (state != null && state.position() < siteEnd) {
+            listener.siteDamage("the shipments after position " + state.position() + " are missing");
         }
-        shipped(siteEnd, there == null ? 0 : there.millis());
+        shipped(siteEnd, state == null ? 0 : state.millis());
     }
 
     /** Takes the history from the site if the folder's own is unknown, and the ticket names that of the site. */
@@ -342,17 +372,17 @@ final class Tenure {
     }
 
     /** Throws if the site has records that the restored store lacks, and that its restore has not seen. */
-    private void rejectUnseenRecords(Download download, @Nullable Manifest there, long shared, long siteEnd) {
+    private void rejectUnseenRecords(Download download, @Nullable Manifest index, long shared, long siteEnd) {
         Map<Long, Long> seen = ticket().seen();
-        if (seen == null || there == null) {
+        if (seen == null || index == null) {
             return;
         }
-        long known = Math.max(shared, seen.getOrDefault(there.history().id(), 0L));
+        long known = Math.max(shared, seen.getOrDefault(index.history().id(), 0L));
         if (siteEnd <= known) {
             return;
         }
         // If the heartbeat is ahead of the shipped state, the last records cannot be inspected.
-        if (there.position() < siteEnd || hasChangesAfter(known, new ShippedFolder(download, there.files()))) {
+        if (index.position() < siteEnd || hasChangesAfter(known, new ShippedFolder(download, index.files()))) {
             throw refusals.unseenCalls(known + 1, siteEnd);
         }
     }
@@ -383,11 +413,15 @@ final class Tenure {
         if (beat != null) {
             return !beat.place().equals(place);
         }
-        // Without a heartbeat, only the description of the holder shows where it ran.
-        boolean isHere = last.holder().startsWith(folder + " (")
-                && last.holder().contains(" on " + SharedFiles.thisHost() + ",");
-        return !isHere
+        // Without a heartbeat, a holder elsewhere is suspected only if it has shipped recently. The time of that is not
+        // recorded if its history is being replaced.
+        return !ranInThisFolder(last)
                 && (replacesHistoryAtSite() || clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis());
+    }
+
+    /** Returns whether the description of a term's holder, as {@link #holder} writes it, names this folder and host. */
+    private boolean ranInThisFolder(Term term) {
+        return term.holder().startsWith(folder + " (") && term.holder().contains(" on " + SharedFiles.thisHost() + ",");
     }
 
     /** Throws if the last holder is alive. Otherwise checks the site again, since it may have shipped meanwhile. */
@@ -395,7 +429,7 @@ final class Tenure {
         if (Heartbeat.isAlive(site, last.token(), clock, listener)) {
             throw refusals.copyOfRunningStore(last);
         }
-        checkContinues(last);
+        reconcileRecords(last);
     }
 
     private static String place(Folder folder) throws IOException {
@@ -438,12 +472,12 @@ final class Tenure {
     boolean confirm(Term term) throws IOException {
         Term next = terms.readObject(term.token() + 1);
         if (!term.equals(terms.readObject(term.token()))) {
-            return next == null && renew(term);
+            return next == null && renew(term); // The term's own object is missing, damaged or replaced.
         }
         if (next != null && !ticket().owns(next)) {
             throw takenOver(next);
         }
-        return next == null;
+        return next == null; // A next term is then a late attempt of this store.
     }
 
     /**
@@ -511,6 +545,10 @@ final class Tenure {
     synchronized void shipped(long position, long millis) {
         shippedPosition = position;
         shippedMillis = millis;
+    }
+
+    private void shippedNothing() {
+        shipped(/* position= */ 0, /* millis= */ 0);
     }
 
     // ---- The ticket

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * A store's right to ship, stored in a file of its folder. Backups and {@code reknit copy} omit the file, so that a
  * copy is not mistaken for the original.
  *
+ * <p>A term's <i>token</i> is its sequence number, and its <i>claim</i> a random id that shows who has begun it. A term
+ * is <i>lost</i> if the site shows only its token.
+ *
  * @param token the token of its last term; 0 if it never had one
  * @param site the address of that term's site
  * @param claims the claims of its last terms, including attempted ones, newest first
@@ -104,6 +107,7 @@ record Ticket(
                 claims,
                 in.readLong(),
                 in.readUTF(),
+                // The file of an earlier release may end before any of the remaining fields.
                 in.available() > 0 ? in.readLong() : 0,
                 in.available() > 0 && in.readBoolean(),
                 in.available() > 0 ? readSeen(in) : null);

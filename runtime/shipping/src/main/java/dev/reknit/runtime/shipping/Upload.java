@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>It writes either an {@link #index}, which lists all files and begins a <i>generation</i>, or a {@link #tail},
  *       which adds their growth to the current generation.
  * </ol>
+ *
+ * <p>For example, the site has 1000 bytes of a segment. A local repair replaces damaged records with placeholders, and
+ * so shortens these bytes to 800. The site keeps all 1000, and the shift is 200: the local bytes from offset 800 on are
+ * shipped to offset 1000. The parts that {@code verify} returns, and all offsets in step 2, are those of the site.
  */
 final class Upload {
     /** The size up to which an index may send an extent again, only to merge it with the following bytes. */
@@ -51,17 +55,28 @@ final class Upload {
 
     private static final int MAX_TAILS = 2_000;
     private static final int FILES_PER_TAIL = 5;
+
+    /** An index is also due once tails have deleted this many bytes, plus half of the generation's initial data. */
     private static final long TOLERATED_GARBAGE = 1 << 20;
+
+    /** A small extent is merged with the bytes that follow it, unless it is more than this many times their size. */
+    private static final int MAX_MERGE_RATIO = 4;
 
     private final Site site;
     private final Folder folder;
     private final ShippingListener listener;
     private final Download download;
     private final History history;
+
+    /** The name from which that of the next index or tail is derived. */
+    private ObjectName lastObjectName;
+
     /** The files as the site has them, by name. */
     private final SortedMap<String, ShippedFile> sent = new TreeMap<>();
 
-    /** The files whose sent extents are known to be a prefix of their valid content. */
+    // ---- The results of step 1, by file. They hold until the file is distrusted or leaves the site.
+
+    /** The files that {@link #compare} has examined, and that need no further comparison while they only grow. */
     private final Set<String> compared = new HashSet<>();
 
     /** The files that are damaged or missing locally, and for which the site's copy is used instead. */
@@ -73,19 +88,22 @@ final class Upload {
      */
     private final Map<String, Long> shifts = new HashMap<>();
 
+    // ---- For step 2. Each index resets these fields.
+
     /** The objects that are missing or damaged at the site. */
     private final Set<String> lost = new HashSet<>();
     /** The data that an unfinished shipment has uploaded, which the next attempt need not send again. */
     private final Map<Bundler.Content, Extent> uploaded = new ConcurrentHashMap<>();
 
-    /** The objects of the current generation, each with the extents that are used to verify it. */
+    /**
+     * The objects of the current generation, each with the extents that are used to verify it. {@link #write} adds to
+     * this map, and the sweeper reads it through the {@link Generation}.
+     */
     private Map<String, List<Extent>> objects = new ConcurrentHashMap<>();
 
-    /** The name from which that of the next index or tail is derived. */
-    private ObjectName lastObjectName;
     /** The number of tails since the last index. */
     private int tails;
-    /** How many more bytes of files tails may delete before an index is due. */
+    /** How many more bytes of files tails may delete before an index is due. Starts at 0, so an index comes first. */
     private long garbageLeft;
     /** Whether a file no longer begins with the bytes that were sent, which a tail cannot express. */
     private boolean isRewritten;
@@ -127,7 +145,7 @@ final class Upload {
     }
 
     /** Excludes the given lost objects from the next index, so that their contents are sent again. */
-    void replace(Set<String> lostObjects) {
+    void markLost(Set<String> lostObjects) {
         lost.addAll(lostObjects);
         uploaded.values().removeIf(each -> lostObjects.contains(each.object()));
     }
@@ -197,6 +215,7 @@ final class Upload {
     List<StoreFiles.Part> verify(List<StoreFiles.Part> parts) throws IOException {
         List<StoreFiles.Part> verified = new ArrayList<>();
         for (StoreFiles.Part each : parts) {
+            // A shifted segment is compared again once its content has outgrown its size at the site.
             if (!compared.contains(each.name()) || !fits(shifted(each))) {
                 compared.remove(each.name()); // The comparison may fail after it has discarded the shift.
                 compare(each);
@@ -295,6 +314,7 @@ final class Upload {
         return shifts.getOrDefault(name, 0L);
     }
 
+    /** Describes a local file as it will be at the site: a shifted one ends later, within the size it has there. */
     private StoreFiles.Part shifted(StoreFiles.Part part) {
         return shifted(part, shift(part.name()));
     }
@@ -362,6 +382,8 @@ final class Upload {
         Manifest index =
                 new Manifest(lastObjectName, position, millis, millis, resolved(planned), followsErasure, history);
         check.run();
+        // A new map leaves the previous generation's intact. It is assigned first, so that write() adds the index to
+        // it.
         objects = new ConcurrentHashMap<>(index.objects());
         write(lastObjectName.toString(), index.bytes());
         continueFrom(index);
@@ -458,7 +480,8 @@ final class Upload {
             int first = sentExtents.size();
             while (first > 0) {
                 Extent before = sentExtents.get(first - 1);
-                if (!mustMove.test(before) && before.length() > Math.min(4 * followingBytes, SMALL_EXTENT)) {
+                if (!mustMove.test(before)
+                        && before.length() > Math.min(MAX_MERGE_RATIO * followingBytes, SMALL_EXTENT)) {
                     break;
                 }
                 followingBytes += before.length();
@@ -474,7 +497,7 @@ final class Upload {
         private byte[] reread(Extent extent, long at) throws IOException {
             ByteBuffer bytes = ByteBuffer.allocate(extent.length());
             try (DataFile file = folder.open(part.name())) {
-                file.read(Math.max(0, at - shift(part.name())), bytes);
+                file.read(Math.max(0, localOffset(at)), bytes);
             } catch (NoSuchFileException gone) {
                 return download.fetch(extent);
             }
@@ -485,11 +508,15 @@ final class Upload {
         List<Supplier<Extent>> withGrowth() throws IOException {
             for (long at = sent(part.name()).end(); at < part.end(); at += Bundler.LARGEST) {
                 try (DataFile file = folder.open(part.name())) {
-                    send(Extent.read(file, at - shift(part.name()), (int) Math.min(Bundler.LARGEST, part.end() - at)));
+                    send(Extent.read(file, localOffset(at), (int) Math.min(Bundler.LARGEST, part.end() - at)));
                 }
             }
             flushExtent();
             return extents;
+        }
+
+        private long localOffset(long offsetAtSite) {
+            return offsetAtSite - shift(part.name());
         }
 
         private void send(byte[] bytes) throws IOException {

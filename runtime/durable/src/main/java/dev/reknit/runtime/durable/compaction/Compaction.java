@@ -67,7 +67,7 @@ final class Compaction {
     /** The objects that need a new entry or a tombstone. */
     private final NavigableSet<Identity> changed = new TreeSet<>(Identity.ORDER);
 
-    /** The objects that later records may refer to, by their ids in the journal. */
+    /** The objects that are not passive, by their ids in the journal, since later records may refer to them. */
     private final Map<Long, Identity> names = new HashMap<>();
 
     /** The checkpoint directory, which lists each object's files and former names, as it was when this run began. */
@@ -88,7 +88,8 @@ final class Compaction {
         this.access = access;
         this.oldPacks = index.leases().current();
         this.position = position;
-        this.directoryEntries = index.directory().all(); // Also waits for a tombstone being appended.
+        // Taking the directory's lock also waits until a tombstone that is being appended has reached the index.
+        this.directoryEntries = index.directory().all();
     }
 
     /**
@@ -130,11 +131,13 @@ final class Compaction {
         Snapshot written = store.storage().writeSnapshot(position, output -> {
             writeEntries(oldPacks.all().subList(0, merged), bases, output);
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
+            // Announcing the old packs again appends a record and waits for its fsync.
             long unused = oldPacks.announce(store.storage());
         });
         List<Pack> all = new ArrayList<>(List.of(index.open(written)));
         all.addAll(bases);
         try {
+            // Keep a second copy of the tombstones, so that a damaged block does not bring removed objects back.
             return TombstoneCopy.add(
                     store.storage(), access, new Packs(List.copyOf(all), position), oldPacks.tombstones(), names);
         } catch (RuntimeException | Error failure) {
@@ -215,8 +218,8 @@ final class Compaction {
     }
 
     /**
-     * Returns whether an object is not loaded and has no record after the compaction's position. The order of the
-     * checks matters: an object that is loaded after the first check has no record up to the position.
+     * Returns whether an object is not loaded and has no record after the compaction's position. The first check must
+     * come first: an object that is loaded after it starts from the state as of that position, or from a later one.
      */
     private boolean isPassive(Identity identity, @Nullable LoggedObject logged) {
         return !store.isLive(identity) && (logged == null || logged.last() <= position);

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #cleanUp} waits for the earlier readers before it deletes their files.
  *
  * <p>In this class, the <i>log</i> is the journal. A <i>removed</i> object has a tombstone, but its bytes stay until a
- * compaction. A <i>deleted</i> object must be erased from the packs at once.
+ * compaction. A <i>deleted</i> object must be erased from the packs at once. The store's {@code contents()} say where
+ * each object is; its {@code index()} covers only the journal, and its {@code checkpointIndex()} only the files.
  */
 public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
@@ -53,6 +54,9 @@ public final class Compactor implements StoreExtension {
 
     /** Removed objects trigger no compaction while they occupy fewer bytes than this. */
     private static final long MIN_REMOVED_BYTES = 4 << 20;
+
+    /** The journal's index may gain one object for this many bytes of the heap before it is compacted. */
+    private static final long HEAP_BYTES_PER_CHANGED_OBJECT = 4 << 10;
 
     /** The longest wait for a running compaction, or for the readers of replaced packs. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -77,7 +81,7 @@ public final class Compactor implements StoreExtension {
     private volatile boolean stopped;
 
     /** The growth of the journal's index, in objects, that triggers a compaction: about a tenth of the heap. */
-    private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() >> 12;
+    private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CHANGED_OBJECT;
 
     /** Only backups and shipping need the journal before this position. */
     private volatile long neededFrom;
@@ -190,8 +194,8 @@ public final class Compactor implements StoreExtension {
     }
 
     /**
-     * Runs before checkpoint files are removed. If the journal begins later than the packs end, only those files show
-     * that its start was pruned and not lost, so this compacts first.
+     * Compacts before checkpoint files are removed, if records between the packs and the journal were pruned. Without
+     * those files or a new pack, these records would look lost.
      */
     @Override
     public void removingFiles() {

@@ -42,7 +42,11 @@ public final class ObjectCompaction {
     private static final String OUTBOX_CLASS = "dev.reknit.runtime.durable.Outbox";
 
     private final Identity identity;
+
+    /** The object's files, pack entry and records. */
     private final ObjectSource source;
+
+    /** The positions of the object's records; null if it has none. */
     private final @Nullable LoggedObject logged;
 
     /** The object's entry in the existing packs; null if it has none. */
@@ -92,6 +96,7 @@ public final class ObjectCompaction {
     /** Skips damaged files, as recovery does, so that the records which replace them are not discarded. */
     public ObjectCompaction fromIntactFiles() {
         long floor = previousFloor();
+        // A chain that ends at the floor is not read, since the records that could replace it are already gone.
         base = source.base(files -> files.get(files.size() - 1).position() <= floor || source.isIntact(files));
         return this;
     }
@@ -107,21 +112,22 @@ public final class ObjectCompaction {
         if (previous != null && previous.floor() == PackedObject.CONTINUES) {
             // Such an entry only adds records to one in an older pack, so it has no state to merge them into.
             carryAllAfter(0);
-            return entry(PackedObject.CONTINUES, /* file= */ 0, /* image= */ null, /* hasMessages= */ true);
+            return entry(PackedObject.CONTINUES, /* superseded= */ 0, /* image= */ null, /* mayHaveMessages= */ true);
         }
         StoredCheckpoint file = base.file();
-        long start = file != null ? file.position() : previousFloor(); // The position of the base.
+        long basePosition = file != null ? file.position() : previousFloor();
         long fileBytes = 0;
         for (StoredCheckpoint each : base.files()) {
             fileBytes += each.snapshot().bytes();
             lastChangeMillis =
                     Math.max(lastChangeMillis, each.snapshot().created().toEpochMilli());
         }
-        boolean hasChanges = logged != null && logged.lastCheckpoint() > start;
+        // lastCheckpoint() covers redo records as well as logged checkpoints.
+        boolean hasChanges = logged != null && logged.lastCheckpoint() > basePosition;
         boolean needsImage = hasChanges || (copiesFile && file != null);
-        if (needsImage && fileBytes <= maxFileBytes && start <= until) {
+        if (needsImage && fileBytes <= maxFileBytes && basePosition <= until) {
             try {
-                PackedObject merged = tryMerge(file, start, copiesFile);
+                PackedObject merged = tryMerge(file, basePosition, copiesFile);
                 if (merged != null) {
                     return merged;
                 }
@@ -129,29 +135,39 @@ public final class ObjectCompaction {
                 // Carrying the records loses nothing, so the object recovers if an intact copy of its file is restored.
             }
         }
-        return keepBase(file, start);
+        return keepBase(file, basePosition);
     }
 
     /** Returns an entry that leaves the base as it is, and carries all records after it. */
-    private PackedObject keepBase(@Nullable StoredCheckpoint file, long start) {
+    private PackedObject keepBase(@Nullable StoredCheckpoint file, long basePosition) {
         clearCarried();
-        carryAllAfter(start);
+        carryAllAfter(basePosition);
         if (file != null) {
-            return entry(Math.min(start, lastPosition()), previousFile(), /* image= */ null, /* hasMessages= */ true);
+            // The base is a file. Nothing after the object's last record is discarded, so an older file from there on
+            // stays usable.
+            return entry(
+                    Math.min(basePosition, lastRecord()),
+                    previouslySuperseded(),
+                    /* image= */ null,
+                    /* mayHaveMessages= */ true);
         }
         if (previous == null) {
-            return entry(/* floor= */ 0, /* file= */ 0, /* image= */ null, /* hasMessages= */ true);
+            // There is no saved state, so all records are carried.
+            return entry(/* floor= */ 0, /* superseded= */ 0, /* image= */ null, /* mayHaveMessages= */ true);
         }
-        return entry(start, previous.file(), previous.image(), previous.mayHaveMessages());
+        // The base is that of the previous entry.
+        return entry(basePosition, previous.file(), previous.image(), previous.mayHaveMessages());
     }
 
-    private void carryAllAfter(long start) {
+    private void carryAllAfter(long basePosition) {
         source.read(
-                start, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
+                basePosition,
+                until,
+                (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
     }
 
     /** Merges the object's records into a new entry. Returns null if no record can be merged. */
-    private @Nullable PackedObject tryMerge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
+    private @Nullable PackedObject tryMerge(@Nullable StoredCheckpoint file, long basePosition, boolean copiesFile) {
         source.read(base, (type, bytes) -> {
             // Cluster calls can be skipped, because the first change after them is logged as a whole state.
             if (type != EncodedRecords.CLUSTER_CALL) {
@@ -162,8 +178,8 @@ public final class ObjectCompaction {
                 logged, base, () -> graph = new GraphMerge(), (type, bytes) -> graph.record(type, bytes));
         // Reading starts at the last whole state, if that is within the range, since it replaces all earlier records.
         long lastWholeAt = logged == null ? 0 : logged.lastImage();
-        long after = lastWholeAt <= until ? Math.max(start, lastWholeAt - 1) : start;
-        source.read(after, until, (position, type, data) -> {
+        long readAfter = lastWholeAt <= until ? Math.max(basePosition, lastWholeAt - 1) : basePosition;
+        source.read(readAfter, until, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
             changes.read(record);
             if (changes.position() == position) { // The record was merged, and replaces those carried before it.
@@ -180,7 +196,7 @@ public final class ObjectCompaction {
             return imageEntry(changes.position(), changes.root(), changes.hash());
         }
         return file != null && copiesFile
-                ? imageEntry(start, file.header().root(), file.header().hash())
+                ? imageEntry(basePosition, file.header().root(), file.header().hash())
                 : null;
     }
 
@@ -190,7 +206,8 @@ public final class ObjectCompaction {
         if (!isPassive || carriesChanges()) {
             graph.keepAll(); // A later record may refer to a part that is unreachable now.
         }
-        long superseded = previousFile();
+        // A file at the image's own position may have further changes, so it is superseded only if it was merged.
+        long superseded = previouslySuperseded();
         for (StoredCheckpoint each : source.files()) {
             if (each.position() < position || base.files().contains(each)) {
                 superseded = Math.max(superseded, each.number());
@@ -205,36 +222,43 @@ public final class ObjectCompaction {
     }
 
     /**
-     * Creates the entry with the carried records. {@code file} is the number up to which checkpoint files are
-     * superseded. {@code hasMessages} may be false only if the state is known to have no pending outbox message.
+     * Creates the entry with the carried records. Drops them if they are only declarations that nothing needs.
+     *
+     * @param superseded the number up to which checkpoint files are superseded
+     * @param mayHaveMessages false only if the state is known to have no pending outbox message
      */
-    private PackedObject entry(long floor, long file, PackedObject.@Nullable Image image, boolean hasMessages) {
+    private PackedObject entry(
+            long floor, long superseded, PackedObject.@Nullable Image image, boolean mayHaveMessages) {
+        // With a full state, the entry needs no record of the creation. And a passive object declares itself again when
+        // it is loaded.
         if (isPassive && !carriesChanges() && (image != null || base.file() != null)) {
-            clearCarried(); // The next object with this key declares itself again.
+            clearCarried();
         }
         long lastUnit = Math.max(previous == null ? 0 : previous.lastUnit(), logged == null ? 0 : logged.lastUnit());
+        boolean hasFloor = floor != PackedObject.CONTINUES; // The floor of a continuation is a marker, not a position.
         return new PackedObject(
                 identity,
                 source.number(),
                 floor,
-                file,
-                floor == PackedObject.CONTINUES ? lastPosition() : Math.max(floor, lastPosition()),
+                superseded,
+                /* last= */ hasFloor ? Math.max(floor, lastRecord()) : lastRecord(),
                 lastChangeMillis,
                 lastUnit,
                 image,
                 List.copyOf(carried),
-                hasMessages || carriesChanges());
+                mayHaveMessages || carriesChanges());
     }
 
     private long previousFloor() {
         return previous == null ? 0 : previous.floor();
     }
 
-    private long previousFile() {
+    private long previouslySuperseded() {
         return previous == null ? 0 : previous.file();
     }
 
-    private long lastPosition() {
+    /** Returns the position of the object's last record that is compacted, now or before. */
+    private long lastRecord() {
         return Math.max(previous == null ? 0 : previous.last(), logged == null ? 0 : logged.lastUpTo(until));
     }
 

@@ -26,7 +26,9 @@ public final class ObjectSource implements RecordSource {
     /** The position up to which the packs replace the journal. */
     private final long packedUpTo;
 
+    /** Reads records directly at their positions; null if they must be read through the store. */
     private final DirectAccess.@Nullable LogRanges ranges;
+
     private final @Nullable LoggedObject logged;
     private final long number;
 

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An unreadable block may have held a newer state of an object, or its tombstone. The {@link TombstoneCopy} supplies
  * the tombstones. Other entries of older packs in the block's key range may be outdated, and are kept or dropped as the
- * caller specifies. If only files or log records are left of such an object, it gets an entry without a state, which
- * recovery rejects.
+ * caller specifies. If only files or log records are left of such an object, it gets an entry without a state. Recovery
+ * then accepts only a checkpoint file that is at least as new as the packs.
  *
  * <p>The constructor turns each pack into a <i>layer</i>: its readable entries, and the key ranges that it has lost.
  * {@link #merge} takes each object's entry from the newest layer that has one. If a newer layer may have lost that key,
@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <i>uncertain</i>. {@link #forEachUncertain} is a dry run of the merge that {@link #write} performs.
  */
 public final class PackSalvage {
+    /** Sorts before the identity of every object. */
+    private static final Identity BEFORE_ALL = new Identity("", null);
+
     private final StoreIndex index;
     private final boolean keepsOlder;
 
@@ -50,7 +53,10 @@ public final class PackSalvage {
     /** The objects that have checkpoint files, a directory entry, or journal records after the packs. */
     private final NavigableSet<Identity> outsidePacks = new TreeSet<>(Identity.ORDER);
 
-    /** The identities of the objects with later records, by id. Their declarations may have been pruned. */
+    /**
+     * The identities of the objects with later records, by id. {@link #write} collects them for the new pack, since
+     * their declarations may have been pruned.
+     */
     private final Map<Long, Identity> names = new HashMap<>();
 
     /** The last journal position that the packs replace. */
@@ -193,7 +199,7 @@ public final class PackSalvage {
         List<@Nullable PackEntry> heads = new ArrayList<>(); // The next entry of each layer.
         layers.forEach(each -> cursors.add(each.entries()));
         cursors.forEach(each -> heads.add(each.get()));
-        Identity each = nextIdentity(new Identity("", null), heads);
+        Identity each = nextIdentity(BEFORE_ALL, heads);
         while (each != null) {
             PackEntry newest = null;
             boolean mayBeOutdated = false;
@@ -206,7 +212,10 @@ public final class PackSalvage {
                 // A loss matters until a complete entry is found. A continuation only adds records to an older entry.
                 mayBeOutdated |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
             }
-            PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(null);
+            // A tombstone only says that the packs have no state, so it also suits an object that lives outside of
+            // them.
+            // A continuation that is left has no older entry, and becomes a complete one.
+            PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(/* older= */ null);
             to.accept(mayBeOutdated ? resolveOutdated(found, uncertain) : found);
             each = nextIdentity(each, heads);
         }
@@ -231,12 +240,23 @@ public final class PackSalvage {
         return least;
     }
 
-    /** Returns the entry of an object whose newest entry may be lost. */
+    /**
+     * Returns the entry of an object whose newest entry may be lost. The first of these cases applies:
+     *
+     * <ol>
+     *   <li>The object's current state does not depend on the packs: a tombstone.
+     *   <li>A checkpoint file has all that the packs had: an entry without a state, from which recovery goes on to that
+     *       file.
+     *   <li>The journal has a whole state after the packs: an entry with that state.
+     *   <li>The object is uncertain: the older entry if that is wanted, and otherwise none that recovery could use.
+     * </ol>
+     */
     private PackEntry resolveOutdated(PackEntry older, Consumer<Identity> uncertain) {
         Identity identity = older.identity();
         ObjectSource source = index.source(identity, new Packs(List.of(), position));
         boolean isOutside = outsidePacks.contains(identity);
         boolean isRemovedAfterPacks = index.log().removed().getOrDefault(identity.inLog(), 0L) > position;
+        // An object's number is the position of the record that has created it.
         boolean isCreatedAfterPacks =
                 source.number() > position && source.files().isEmpty();
         boolean hasNoData = !isOutside && older.isTombstone();
@@ -246,21 +266,28 @@ public final class PackSalvage {
         PackEntry stateless =
                 PackedObject.withoutState(identity, source.number(), position).encode();
         if (source.files().stream().anyMatch(each -> each.position() >= position)) {
-            return stateless; // A checkpoint file has all that the packs had.
+            return stateless;
         }
-        LoggedObject logged = source.logged();
-        if (logged != null && logged.lastImage() > position) { // The journal has a whole state after the packs.
-            PackedObject whole = new ObjectCompaction(identity, source, logged.lastImage(), /* isPassive= */ false)
-                    .run(Long.MAX_VALUE, /* copiesFile= */ false);
-            if (whole.image() != null) {
-                return whole.encode();
-            }
+        PackedObject whole = wholeStateInJournal(identity, source);
+        if (whole != null) {
+            return whole.encode();
         }
-        // The current state is not proven. Keep the older one if that is wanted, and if there is any.
         uncertain.accept(identity);
         if (keepsOlder && (!older.isTombstone() || !source.files().isEmpty())) {
             return older;
         }
         return isOutside ? stateless : PackEntry.tombstone(identity);
+    }
+
+    /** Returns an entry with the last whole state that the journal has after the packs; null if there is none. */
+    private @Nullable PackedObject wholeStateInJournal(Identity identity, ObjectSource source) {
+        LoggedObject logged = source.logged();
+        if (logged == null || logged.lastImage() <= position) {
+            return null;
+        }
+        // Later records may refer to any part of that state, so the object does not count as passive.
+        PackedObject whole = new ObjectCompaction(identity, source, logged.lastImage(), /* isPassive= */ false)
+                .run(/* maxFileBytes= */ Long.MAX_VALUE, /* copiesFile= */ false);
+        return whole.image() != null ? whole : null;
     }
 }

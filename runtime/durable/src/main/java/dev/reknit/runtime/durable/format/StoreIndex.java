@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>tombstone</i> records the removal of an object. One in the journal hides the object's older files and pack
  * entries. The <i>log</i> is the journal. It refers to an object by a <i>number</i>, and to <i>name</i> that number is
- * to link it to the object's identity.
+ * to link it to the object's identity. The <i>directory</i> consists of journal records that list each object's
+ * checkpoint files, and so reveals missing ones.
  */
 public final class StoreIndex {
     private final Store store;
@@ -103,6 +104,7 @@ public final class StoreIndex {
         });
         beginAfterPacks(packs, names); // In case no record follows the packs.
         dropRemovedFiles();
+        // Name the numbers whose declarations were pruned, from the files and the directory.
         files.owners()
                 .forEach(owner -> nameIfLogged(files.of(owner).get(0).header().number(), owner));
         directory.all().forEach((identity, entry) -> nameIfLogged(entry.number(), identity));
@@ -130,7 +132,7 @@ public final class StoreIndex {
      */
     private void beginAfterPacks(Packs packs, Map<Long, Identity> names) {
         if (!isPastPacks && packs.position() > 0) {
-            dropRemovedFiles();
+            dropRemovedFiles(); // Applies the tombstones so far, before they are discarded.
             log.discardUpTo(packs.position(), any -> false);
             names.forEach((number, identity) -> log.name(number, identity.name(), identity.key()));
         }
@@ -298,6 +300,7 @@ public final class StoreIndex {
         List<LogIndex.Named> page = log.after(previous.inLog(), limit);
         while (!page.isEmpty()) {
             page.stream().map(Identity::of).filter(this::mayHaveState).forEach(found::add);
+            // The filter may have dropped objects, so read further pages until there are enough.
             page = found.size() < limit ? log.after(page.get(page.size() - 1), limit) : List.of();
         }
         found.addAll(files.owners());

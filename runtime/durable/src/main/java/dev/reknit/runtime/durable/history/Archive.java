@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -23,16 +24,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backed-up files of a store, starting with the last backup before the moment that is to be restored.
+ * The backed-up files of a store, starting with its <i>base</i>: the last backup before the moment that is to be
+ * restored. The journal runs from the end of the base ({@link #from}) to the end of the {@code view}. The moment's last
+ * position, which a {@link #timeline} finds, lies in between, and not beyond {@code limit}.
  *
- * <p>The {@code state} has two folders. Its {@code files()} are the checkpoints of that backup, the <i>base</i>, and
- * the journal from there on. Its {@code history()} adds the checkpoints of later backups, and is what the view reads;
- * it is unrelated to the {@code history} of this record.
- *
- * @param view a read-only store over those files
+ * @param state the files, in the two selections of {@link #baseAndJournal} and {@link #allFiles}
+ * @param view a read-only store over all files
  * @param history the branch of the journal that they belong to; each restore begins a new one
  * @param limit the last position that can belong to the moment; later records are of another history
- * @param asOf the files have all calls before this time; {@link Instant#MAX} if they are known to reach the moment
+ * @param asOf the files have all calls before this time; {@link Instant#MAX} if they are known to reach the moment, and
+ *     {@link Instant#EPOCH} if nothing is known
  */
 public record Archive(
         BackupRepository.StoreState state, StoreView view, Moment moment, History history, long limit, Instant asOf)
@@ -45,7 +46,17 @@ public record Archive(
         if (flaw != null && flaw.kind() == Flaw.Kind.DAMAGED) {
             throw new StoreCorruptException(view.toString(), flaw);
         }
-        return new Archive(state, view, moment, history, Long.MAX_VALUE, Instant.EPOCH);
+        return new Archive(state, view, moment, history, /* limit= */ Long.MAX_VALUE, /* asOf= */ Instant.EPOCH);
+    }
+
+    /** Returns the checkpoints of the base, and the journal from there on. */
+    private Folder baseAndJournal() {
+        return state.files();
+    }
+
+    /** Returns the same files, and the checkpoints of later backups. */
+    private Folder allFiles() {
+        return state.history();
     }
 
     /** Returns a copy with the given {@code limit} and {@code asOf}. */
@@ -65,29 +76,29 @@ public record Archive(
      * Returns whether an erasure after the moment may have removed records that lead up to it. The journal records such
      * an erasure, unless a restore has cut that record off; then the history of the restored store does.
      *
-     * @param only the objects that are restored; null for all
+     * @param restored the objects that are restored; null for all
      */
-    public boolean lacksErasedRecords(Timeline timeline, @Nullable List<ObjectHistory.Recipe> only) {
-        return hasLaterErasure(timeline, only) || hasErasureInLaterBranch(timeline.last());
+    public boolean lacksErasedRecords(Timeline timeline, @Nullable List<ObjectHistory.Recipe> restored) {
+        return hasLaterErasure(timeline, restored) || hasErasureInLaterBranch(timeline.last());
     }
 
     /** Returns whether the journal shows the erasure of a restored object that may have existed at the moment. */
-    private boolean hasLaterErasure(Timeline timeline, @Nullable List<ObjectHistory.Recipe> only) {
+    private boolean hasLaterErasure(Timeline timeline, @Nullable List<ObjectHistory.Recipe> restored) {
         long last = timeline.last();
         for (Map.Entry<Long, Long> each : timeline.erasures().entrySet()) {
             long number = each.getKey(); // Also the position of the object's creation; 0 if it is unknown.
             long removedAt = each.getValue();
             boolean mayHaveExisted = number == 0 || (number <= last && removedAt > last);
-            if (removedAt > from() && mayHaveExisted && isRestored(number, only)) {
+            if (removedAt > from() && mayHaveExisted && isRestored(number, restored)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isRestored(long number, @Nullable List<ObjectHistory.Recipe> only) {
-        return only == null
-                || only.stream().anyMatch(each -> each.object().numbers().contains(number));
+    private static boolean isRestored(long number, @Nullable List<ObjectHistory.Recipe> restored) {
+        return restored == null
+                || restored.stream().anyMatch(each -> each.object().numbers().contains(number));
     }
 
     /**
@@ -95,23 +106,25 @@ public record Archive(
      * a journal from which records were erased.
      */
     private boolean hasErasureInLaterBranch(long last) {
-        long inherited = moment.isTime() ? limit : last;
+        // A time selects a history, and the branches after that one begin at the limit or later.
+        long firstLaterBranch = moment.isTime() ? limit : last;
         return last > from()
-                && history.branches().stream().anyMatch(each -> each.lacksErased() && each.position() >= inherited);
+                && history.branches().stream()
+                        .anyMatch(each -> each.lacksErased() && each.position() >= firstLaterBranch);
     }
 
     /** Returns whether some of the files come from another copy than a backup. */
     public boolean isJoined() {
-        return state.files() instanceof JoinedFolder;
+        return baseAndJournal() instanceof JoinedFolder;
     }
 
-    /** Returns the backup before the moment, if the files have nothing more than it; otherwise null. */
+    /** Returns the base if the moment is a time, and the files have nothing more than the base; otherwise null. */
     public @Nullable Backup onlyBackup() throws IOException {
         Backup base = state.base();
         boolean isAll = base != null
                 && moment.isTime()
                 && view.durable() == base.position()
-                && state.history().list().equals(state.files().list());
+                && allFiles().list().equals(baseAndJournal().list());
         return isAll ? base : null;
     }
 
@@ -122,8 +135,10 @@ public record Archive(
      * @param last the position up to which records are compared
      */
     boolean leadsTo(Store store, long last) {
-        long from = Math.max(store.first(), view.first());
-        if (store.durable() < last || from > last) {
+        long first = Math.max(store.first(), view.first());
+        // There is nothing to compare if the store ends too early, which rules it out, or if the two have no record in
+        // common, which is accepted.
+        if (store.durable() < last || first > last) {
             return store.durable() >= last;
         }
         // Compare only the records that the store still has, since it may have erased some. Skip the records about
@@ -131,14 +146,14 @@ public record Archive(
         BitSet compared = new BitSet();
         CRC32C ofStore = new CRC32C();
         CRC32C ofArchive = new CRC32C();
-        store.read(from, (position, type, data) -> {
+        store.read(first, (position, type, data) -> {
             if (position <= last && isNeverRewritten(JournalRecord.read(position, type, data))) {
-                compared.set(Math.toIntExact(position - from));
+                compared.set(Math.toIntExact(position - first));
                 ofStore.update(data);
             }
         });
-        view.read(from, (position, type, data) -> {
-            if (compared.get(Math.toIntExact(position - from))) {
+        view.read(first, (position, type, data) -> {
+            if (compared.get(Math.toIntExact(position - first))) {
                 ofArchive.update(data);
             }
         });
@@ -165,7 +180,7 @@ public record Archive(
         return new Timeline(
                 following == null ? List.of(view) : List.of(view, following),
                 moment,
-                Set.copyOf(state.files().list()),
+                Set.copyOf(baseAndJournal().list()),
                 from(),
                 only,
                 limit);
@@ -173,7 +188,7 @@ public record Archive(
 
     @Override
     public void close() throws IOException {
-        state.files().close();
+        baseAndJournal().close();
     }
 
     /** Returns the backups of a store, oldest first. */
@@ -194,7 +209,7 @@ public record Archive(
     /** Returns the failure for a moment that the backups cannot reach. */
     public static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
         String before = backupsOf(backups, source).stream()
-                .filter(moment::isBefore) // Keeps the backups that precede the moment.
+                .filter(moment::isBefore) // Despite its name, true for a backup that precedes the moment.
                 .reduce((one, later) -> later)
                 .map(each -> " The last backup before is " + each.number() + ", of " + each.ended() + ".")
                 .orElse("");

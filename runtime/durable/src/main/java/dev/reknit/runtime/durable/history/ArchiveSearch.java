@@ -56,8 +56,20 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The <i>moment</i> is the time or position to restore to. To <i>reach</i> it is to have all records up to it.
+ * A copy <i>leads to</i> a history if all its records belong to that history.
+ *
+ * <p>A journal may end with the mark of a clean close. The {@code position()} of a backup counts that mark, but its
+ * {@code lastRecord()} does not, because the mark is not shipped.
  */
 public final class ArchiveSearch {
+    /** The number of positions that the mark of a clean close takes. */
+    private static final int CLOSE_MARK = 1;
+
+    /** The {@code asOf} of files that are known to have all calls up to the moment. */
+    private static final Instant COMPLETE = Instant.MAX;
+
+    private static final long NO_LIMIT = Long.MAX_VALUE;
+
     private final BackupRepository backups;
     private final String source;
     private final Moment moment;
@@ -141,15 +153,26 @@ public final class ArchiveSearch {
         }
     }
 
+    private boolean precedesMoment(Backup backup) {
+        return moment.isBefore(backup);
+    }
+
+    private boolean followsMoment(Backup backup) {
+        return moment.isBehind(backup);
+    }
+
     // ---- selecting the history
 
     /** Returns whether the history of a copy that was passed to {@link #until} had begun at the moment. */
     public boolean hasBegun(JournalCopy copy) {
-        return !began(copy.info().history()).isAfter(moment.time());
+        return !correctedStart(copy.info().history()).isAfter(moment.time());
     }
 
-    /** Returns the start of a history: the recorded time, or an earlier one at which it was in use. */
-    private Instant began(History history) {
+    /**
+     * Returns the start of a history for comparisons with the moment's time: the recorded start, or an earlier time at
+     * which it was in use. The recorded start is by the clock of the host that began the history, which may be ahead.
+     */
+    private Instant correctedStart(History history) {
         return Collections.min(List.of(history.began(), inUseAt.getOrDefault(history.id(), Instant.MAX)));
     }
 
@@ -176,9 +199,9 @@ public final class ArchiveSearch {
                 .map(CopyInfo::history)
                 .distinct()
                 .flatMap(history -> history.lineage().stream())
-                .filter(each -> !began(each).isAfter(moment.time()))
+                .filter(each -> !correctedStart(each).isAfter(moment.time()))
                 .toList();
-        return latest(begun, this::began);
+        return latest(begun, this::correctedStart);
     }
 
     private History selectByPosition(List<CopyInfo> copies) {
@@ -187,7 +210,7 @@ public final class ArchiveSearch {
             return named;
         }
         List<History> reaching = copies.stream()
-                .filter(each -> each.lastRecord() + 1 >= moment.position())
+                .filter(each -> each.lastRecord() + CLOSE_MARK >= moment.position())
                 .map(CopyInfo::history)
                 .distinct()
                 .toList();
@@ -225,6 +248,7 @@ public final class ArchiveSearch {
         for (Details each : allBackups) {
             CopyInfo info = each.info();
             Long before = lastRecordByHistory.put(info.history().id(), info.lastRecord());
+            // A backup without new records does not show that its history was still in use.
             boolean hasGrown = before == null || before < info.lastRecord();
             if (hasGrown && isOfRivalHistory(each, selected)) {
                 throw new StoreException(
@@ -245,7 +269,7 @@ public final class ArchiveSearch {
     private boolean isOfRivalHistory(Details backup, History selected) {
         return isEarlier(backup.info().history(), selected)
                 && !backup.backup().isOfReplacedStore()
-                && moment.isBehind(backup.backup())
+                && followsMoment(backup.backup())
                 && !backup.info().leadsTo(selected);
     }
 
@@ -281,23 +305,27 @@ public final class ArchiveSearch {
         return candidates;
     }
 
-    /** Returns whether a backup is of a replaced store that lacked calls, as a volume snapshot does. */
+    /**
+     * Returns whether a backup is of a replaced store, and another backup or copy has later records of its history.
+     * That store then lacked calls, as a volume snapshot does.
+     */
     private boolean isOutdated(Details backup, List<JournalCopy> others) {
-        CopyInfo unlimited = new CopyInfo(
+        // The close mark is counted, so that a copy with nothing more than that mark does not seem to go further.
+        CopyInfo withCloseMark = new CopyInfo(
                 backup.info().history(), backup.backup().position(), /* copyId= */ null, /* isRecorded= */ true);
-        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(unlimited, allBackups, others);
+        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(withCloseMark, allBackups, others);
     }
 
     /** Adds a copy, limited to the part that it shares with the selected history. Skips an unrelated copy. */
     private void addCandidate(List<Candidate> candidates, History selected, CopyInfo info, Candidate unlimited) {
         History.Branch branch = info.history().leaving(selected);
-        if (branch != null) { // The copy is of a later history.
+        if (branch != null) { // The copy is of a later history, which leaves the selected one at this branch.
             candidates.add(unlimited.limitedTo(branch.position(), branch.asOf()));
         } else if (info.history().id() == selected.id()) {
             candidates.add(unlimited);
         } else if (info.leadsTo(selected)) {
             // An ancestor says nothing about the calls after the selected history began.
-            Instant asOf = Collections.min(List.of(unlimited.asOf, began(selected)));
+            Instant asOf = Collections.min(List.of(unlimited.asOf, correctedStart(selected)));
             candidates.add(unlimited.limitedTo(unlimited.limit, asOf));
         }
     }
@@ -337,10 +365,10 @@ public final class ArchiveSearch {
                 .collect(Collectors.groupingBy(each -> each.history.id(), LinkedHashMap::new, Collectors.toList()));
         for (List<Candidate> same : byHistory.values()) {
             Set<Backup> wanted = same.stream().map(Candidate::backup).collect(Collectors.toSet());
-            StoreState state = backups.findStore(source, moment::isBefore, wanted::contains);
+            StoreState state = backups.findStore(source, this::precedesMoment, wanted::contains);
             if (state != null) {
                 long limit = same.stream().mapToLong(Candidate::limit).max().orElseThrow();
-                return Archive.of(state, moment, same.get(0).history, keys).reaching(limit, Instant.MAX);
+                return Archive.of(state, moment, same.get(0).history, keys).reaching(limit, COMPLETE);
             }
         }
         return null;
@@ -362,12 +390,12 @@ public final class ArchiveSearch {
     /** Returns the files that end with a copy; null if the journal to it has a gap. */
     private @Nullable Archive open(Candidate end) throws IOException {
         StoreState state = end.copy == null
-                ? backups.findStore(source, moment::isBefore, Objects.requireNonNull(end.backup)::equals)
+                ? backups.findStore(source, this::precedesMoment, Objects.requireNonNull(end.backup)::equals)
                 : continuedBy(end.copy);
         if (state == null) {
             return null;
         }
-        return Archive.of(state, moment, end.history, keys).reaching(end.limit, reaches(end) ? Instant.MAX : end.asOf);
+        return Archive.of(state, moment, end.history, keys).reaching(end.limit, reaches(end) ? COMPLETE : end.asOf);
     }
 
     /** Joins a copy to the backups that it continues; returns null if it is damaged, or continues none. */
@@ -392,23 +420,26 @@ public final class ArchiveSearch {
         Folder files = Objects.requireNonNull(store.files());
         History own = History.of(files);
         correctStartTimes(new JournalCopy(
-                files, new CopyInfo(own, store.durable(), /* copyId= */ null, /* isRecorded= */ true), Instant.MAX));
+                files, new CopyInfo(own, store.durable(), /* copyId= */ null, /* isRecorded= */ true), COMPLETE));
         boolean isAbandoned =
                 historyName == null ? isAbandonedBy(own, store.durable()) : !historyName.equals(name(own));
         Archive found = isAbandoned ? null : leadingTo(store, own);
-        return found == null ? null : found.reaching(Long.MAX_VALUE, Instant.MAX);
+        return found == null ? null : found.reaching(NO_LIMIT, COMPLETE);
     }
 
     /** Returns whether the moment lies on a branch that the store's own history has left. */
     private boolean isAbandonedBy(History own, long position) {
         if (!moment.isTime()) {
+            // A position is ambiguous, unless it is the end of a backup. The store must share the records of that one.
             History named = ofNamedBackup();
-            return named != null && own.sharedWith(named) < moment.position() - 1;
+            return named != null && own.sharedWith(named) < moment.position() - CLOSE_MARK;
         }
         History selected = select(List.of(new CopyInfo(own, position, /* copyId= */ null, /* isRecorded= */ true)));
         History.Branch branch = own.leaving(selected);
         if (branch == null) {
-            return selected.id() != own.id() && began(own).isAfter(moment.time());
+            // The selected history is no ancestor of the store's. It counts if it is another one, and the store's
+            // history began only after the moment.
+            return selected.id() != own.id() && correctedStart(own).isAfter(moment.time());
         }
         // The store descends from the selected history. It lacks calls if it is not known to have inherited all of them
         // up to the moment, and a backup shows that the selected history went on beyond the branch.
@@ -427,7 +458,7 @@ public final class ArchiveSearch {
         // from the store's, try an older one, but none beyond the last backup before the moment.
         for (int i = lineage.size() - 1; i >= 0 && lineage.get(i).backup().position() + 1 >= store.first(); i--) {
             Backup last = lineage.get(i).backup();
-            StoreState state = backups.findStore(source, moment::isBefore, last::equals);
+            StoreState state = backups.findStore(source, this::precedesMoment, last::equals);
             if (state == null) {
                 return null;
             }
@@ -436,7 +467,7 @@ public final class ArchiveSearch {
                 return archive;
             }
             archive.close();
-            if (moment.isBefore(last)) {
+            if (precedesMoment(last)) {
                 return null;
             }
         }

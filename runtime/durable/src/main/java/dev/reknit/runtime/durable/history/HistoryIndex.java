@@ -89,7 +89,7 @@ final class HistoryIndex {
         if (record instanceof JournalRecord.OfObject ofObject) {
             find(ofObject.object()).ifPresent(object -> {
                 object.addJournalBytes(bytes);
-                object.recordAt(record.position());
+                object.addRecordAt(record.position());
             });
         }
     }
@@ -103,7 +103,7 @@ final class HistoryIndex {
             ObjectHistory object =
                     register(new Identity(declaration.name().intern(), declaration.key()), declared.object());
             if (declared.isCreation()) {
-                object.createdAt(position);
+                object.addCreation(position);
             }
         } else if (record instanceof JournalRecord.CheckpointPart part) {
             if (part.part().isFirst()) {
@@ -111,15 +111,15 @@ final class HistoryIndex {
             }
             notePart(part, completed -> find(part.object()).ifPresent(it -> it.add(completed)));
         } else if (record instanceof JournalRecord.Call call) {
-            find(call.object()).ifPresent(object -> object.called(call.object(), position));
+            find(call.object()).ifPresent(object -> object.addCommand(call.object(), position));
         } else if (record instanceof JournalRecord.Erasure erasure) {
             erasures.putAll(erasure.tombstones());
         } else if (record instanceof JournalRecord.Abort abort) {
-            find(abort.object()).ifPresent(object -> object.aborted(abort.target(), position));
+            find(abort.object()).ifPresent(object -> object.addAbort(abort.target(), position));
         } else if (record instanceof JournalRecord.Unit outcome
                 && outcome.unit().kind().isKept()) { // The transaction has committed.
             for (UnitRecord.Part each : outcome.unit().parts()) {
-                find(each.object()).ifPresent(object -> object.decided(each.position(), position));
+                find(each.object()).ifPresent(object -> object.addCommit(each.position(), position));
             }
         } else {
             DirectoryItem.in(record).forEach(each -> noteEntry(position, each.identity(), each.entry(), packs));
@@ -134,14 +134,18 @@ final class HistoryIndex {
                 object.addJournalBytes(each.data().remaining());
             } else if (object != null) {
                 // The changes were too large for this record, and precede it.
-                object.decided(each.spilledAt(), position);
+                object.addCommit(each.spilledAt(), position);
             }
         }
     }
 
     private static ObjectHistory.Logged loggedState(long position, CommitRecord commit, CommitRecord.Section section) {
         return new ObjectHistory.Logged(
-                position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
+                /* first= */ position,
+                /* last= */ position,
+                section.base(),
+                /* isCopy= */ commit.has(CommitRecord.BEFORE_FILE),
+                /* committedAt= */ position);
     }
 
     /** Indexes a record that compaction has copied into the object's pack entry. */
@@ -153,7 +157,7 @@ final class HistoryIndex {
         } else if (record instanceof JournalRecord.CheckpointPart part) {
             notePart(part, object::addCarried);
         } else if (record instanceof JournalRecord.Abort abort) {
-            object.aborted(abort.target(), abort.position());
+            object.addAbort(abort.target(), abort.position());
         }
     }
 
@@ -174,10 +178,10 @@ final class HistoryIndex {
         }
         ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
         if (first != null) {
-            // A transaction's checkpoint is valid only from its commit, which ObjectHistory.decided fills in.
-            long validFrom = part.ofUnit() ? Long.MAX_VALUE : position;
+            // A transaction's checkpoint is valid only from its commit, which ObjectHistory.addCommit fills in.
+            long committedAt = part.ofUnit() ? Long.MAX_VALUE : position;
             completed.accept(
-                    new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
+                    new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), committedAt));
         }
     }
 
@@ -185,13 +189,13 @@ final class HistoryIndex {
     private void noteEntry(
             long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
         if (entry == null) {
-            register(identity, 0).entered(position, /* entry= */ null);
+            register(identity, 0).addRemoval(position);
             return;
         }
         for (String each : entry.formerNames()) {
             joinRenamed(identity.named(each), identity, packs);
         }
-        register(identity, entry.number()).entered(position, entry);
+        register(identity, entry.number()).addDirectoryEntry(position, entry);
     }
 
     /** Makes the history under a former identity that of the current one too. */
@@ -207,7 +211,10 @@ final class HistoryIndex {
         }
     }
 
-    /** Returns the history of an object, which is created if necessary. A number of 0 means that none is known. */
+    /**
+     * Returns the history of an object, which is created if necessary. For an object that is not indexed, returns an
+     * empty history that is not retained. A number of 0 means that none is known.
+     */
     ObjectHistory register(Identity identity, long number) {
         if (!isIndexed.test(identity)) {
             return new ObjectHistory(identity);

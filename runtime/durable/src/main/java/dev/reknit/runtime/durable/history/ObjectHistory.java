@@ -24,16 +24,18 @@ import org.jspecify.annotations.Nullable;
  * The locations of one object's saved states in a {@link Timeline}. Applies the rules of recovery to select the
  * checkpoints and records that make up its state at a point in time. A <i>logged state</i> is a redo record or a
  * checkpoint in the journal. The object's <i>number</i> is its id in the journal; it gets a new one each time it is
- * created.
+ * created. A <i>directory entry</i> is a record that lists the object's checkpoint files. It is written for each new
+ * file, and repeated before the journal is pruned.
  *
- * <p>The timeline first reports the object's files and records, through methods such as {@code add}, {@link #decided}
- * and {@link #entered}. It then asks {@link #fromPack} or {@link #fromLog} for a {@link Recipe}. Throughout,
- * {@code last} is the last position to include, and {@code removedAt} is that of the last removal up to there, or
- * 0. Data before {@code removedAt} belongs to an earlier object with the same identity.
+ * <p>The timeline first reports the object's files and records to the {@code add} methods. It then asks
+ * {@link #fromPack} or {@link #fromLog} for a {@link Recipe}. Throughout, {@code until} is the last position to
+ * include, and {@code removedAt} is that of the last removal up to there, or 0. Data before {@code removedAt} belongs
+ * to an earlier object with the same identity.
  *
- * <p>For example, an object has a file at position 10, and redo records at 12, 15 and 20. Its recipe for position 17
- * has the file as its base, and the logged states 12 and 15. If the record at 15 builds on a state at 14 that is lost,
- * the recipe is not <i>known</i>.
+ * <p>For example, an object has a file at position 10, and redo records at 12, 15 and 20. Its recipe until 17 has the
+ * file as its base, and the logged states 12 and 15. If the record at 15 builds on a state at 14 that is lost, the
+ * recipe is not <i>known</i>: the state cannot be rebuilt. If a directory entry at 16 lists a file that is gone, the
+ * recipe is not <i>certain</i>: the state can be rebuilt, but may lack changes that only this file had.
  */
 public final class ObjectHistory {
     private Identity identity;
@@ -47,7 +49,7 @@ public final class ObjectHistory {
     private final NavigableSet<Long> creations = new TreeSet<>();
 
     /** The position of the first command, by the number that the object had then. */
-    private NavigableMap<Long, Long> firstCommands = Collections.emptyNavigableMap();
+    private NavigableMap<Long, Long> firstCommandByNumber = Collections.emptyNavigableMap();
 
     /** The positions of the object's tombstones. */
     private final NavigableSet<Long> removals = new TreeSet<>();
@@ -65,10 +67,10 @@ public final class ObjectHistory {
     private NavigableMap<Long, CheckpointDirectory.Entry> directoryEntries = Collections.emptyNavigableMap();
 
     /** The positions of abort records, by the position of the record that each cancels. */
-    private NavigableMap<Long, Long> aborted = Collections.emptyNavigableMap();
+    private NavigableMap<Long, Long> abortByRecord = Collections.emptyNavigableMap();
 
-    /** The commit positions of atomic calls whose checkpoints were pruned, by the last position of the checkpoint. */
-    private NavigableMap<Long, Long> decisions = Collections.emptyNavigableMap();
+    /** The commit positions of logged states that the journal no longer has, by the last position of the state. */
+    private NavigableMap<Long, Long> commitByPrunedState = Collections.emptyNavigableMap();
 
     /** The size of the object's records in the journal. */
     private long journalBytes;
@@ -161,7 +163,7 @@ public final class ObjectHistory {
         journalBytes += bytes;
     }
 
-    void recordAt(long position) {
+    void addRecordAt(long position) {
         lastRecord = position;
     }
 
@@ -174,24 +176,24 @@ public final class ObjectHistory {
         return map.isEmpty() ? new TreeMap<>() : map;
     }
 
-    void createdAt(long position) {
+    void addCreation(long position) {
         creations.add(position);
     }
 
-    void called(long number, long position) {
-        firstCommands = writable(firstCommands);
-        firstCommands.putIfAbsent(number, position);
+    void addCommand(long number, long position) {
+        firstCommandByNumber = writable(firstCommandByNumber);
+        firstCommandByNumber.putIfAbsent(number, position);
     }
 
     /** Returns whether the journal contains commands of the object. */
     boolean hasCalls() {
-        return !firstCommands.isEmpty();
+        return !firstCommandByNumber.isEmpty();
     }
 
     /** Returns the object's number at its last creation up to a position; 0 if the journal has no such creation. */
-    public long createdAs(long last) {
-        Long creation = creations.floor(last);
-        return creation == null || creation < lastRemovalUpTo(last) ? 0 : creation;
+    public long createdAs(long until) {
+        Long creation = creations.floor(until);
+        return creation == null || creation < lastRemovalUpTo(until) ? 0 : creation;
     }
 
     void add(StoredCheckpoint file) {
@@ -213,34 +215,33 @@ public final class ObjectHistory {
                         last,
                         checkpoint.base(),
                         checkpoint.isCopy(),
-                        decisions.getOrDefault(last, last)));
+                        commitByPrunedState.getOrDefault(last, last)));
     }
 
     /** Notes that the record at {@code position} commits the logged state that ends at {@code checkpoint}. */
-    void decided(long checkpoint, long position) {
+    void addCommit(long checkpoint, long position) {
         Logged state = logged.get(checkpoint);
         if (state != null) {
             long committedAt = Math.min(position, state.committedAt());
             add(new Logged(state.first(), checkpoint, state.base(), /* isCopy= */ false, committedAt));
         } else if (checkpoint != 0) {
-            decisions = writable(decisions);
-            decisions.putIfAbsent(checkpoint, position);
+            commitByPrunedState = writable(commitByPrunedState);
+            commitByPrunedState.putIfAbsent(checkpoint, position);
         }
     }
 
-    void aborted(long entry, long abortPosition) {
-        aborted = writable(aborted);
-        aborted.put(entry, abortPosition);
+    void addAbort(long entry, long abortPosition) {
+        abortByRecord = writable(abortByRecord);
+        abortByRecord.put(entry, abortPosition);
     }
 
-    /** Adds an entry of the checkpoint directory; null marks a removal of the object. */
-    void entered(long position, CheckpointDirectory.@Nullable Entry entry) {
-        if (entry == null) {
-            removals.add(position);
-        } else {
-            directoryEntries = writable(directoryEntries);
-            directoryEntries.put(position, entry);
-        }
+    void addRemoval(long position) {
+        removals.add(position);
+    }
+
+    void addDirectoryEntry(long position, CheckpointDirectory.Entry entry) {
+        directoryEntries = writable(directoryEntries);
+        directoryEntries.put(position, entry);
     }
 
     /** Applies a rename by merging the history of the new name, which has no earlier records. */
@@ -254,12 +255,12 @@ public final class ObjectHistory {
         logged.putAll(renamed.logged);
         directoryEntries = writable(directoryEntries);
         directoryEntries.putAll(renamed.directoryEntries);
-        aborted = writable(aborted);
-        aborted.putAll(renamed.aborted);
-        decisions = writable(decisions);
-        decisions.putAll(renamed.decisions);
-        firstCommands = writable(firstCommands);
-        firstCommands.putAll(renamed.firstCommands);
+        abortByRecord = writable(abortByRecord);
+        abortByRecord.putAll(renamed.abortByRecord);
+        commitByPrunedState = writable(commitByPrunedState);
+        commitByPrunedState.putAll(renamed.commitByPrunedState);
+        firstCommandByNumber = writable(firstCommandByNumber);
+        firstCommandByNumber.putAll(renamed.firstCommandByNumber);
         creations.addAll(renamed.creations);
         journalBytes += renamed.journalBytes;
         lastRecord = Math.max(lastRecord, renamed.lastRecord);
@@ -269,15 +270,15 @@ public final class ObjectHistory {
     // ---- removals
 
     /** Returns the checkpoint files that are obsolete at a position, because they precede a removal of the object. */
-    public List<StoredCheckpoint> obsoleteAt(long last) {
+    public List<StoredCheckpoint> obsoleteAt(long until) {
         return files.values().stream()
-                .filter(each -> each.position() < lastRemovalUpTo(last))
+                .filter(each -> each.position() < lastRemovalUpTo(until))
                 .toList();
     }
 
     /** Returns whether the journal has a removal of the object up to a position. */
-    public boolean isRemovedBy(long last) {
-        return removals.floor(last) != null;
+    public boolean isRemovedBy(long until) {
+        return removals.floor(until) != null;
     }
 
     boolean isRemovedAfter(long position) {
@@ -285,8 +286,8 @@ public final class ObjectHistory {
     }
 
     /** Returns the position of the object's last tombstone up to a position; 0 if there is none. */
-    long lastRemovalUpTo(long last) {
-        return Objects.requireNonNullElse(removals.floor(last), 0L);
+    long lastRemovalUpTo(long until) {
+        return Objects.requireNonNullElse(removals.floor(until), 0L);
     }
 
     // ---- recipes
@@ -294,19 +295,20 @@ public final class ObjectHistory {
     /**
      * Returns the recipe for the object's state, starting from its entry in a pack.
      *
-     * @param last the last journal position to include
+     * @param until the last journal position to include
      * @param includesFile tests whether a checkpoint file is not later than the requested point in time
      * @return null if the entry has later changes, the object was removed by then, or the entry's file is missing
      */
     @Nullable
-    Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> includesFile) {
-        long removedAt = lastRemovalUpTo(last);
-        if (removedAt > packed.last() || last < Math.max(packed.last(), commitOf(packed))) {
+    Recipe fromPack(PackedObject packed, long until, Predicate<Snapshot> includesFile) {
+        long removedAt = lastRemovalUpTo(until);
+        if (removedAt > packed.last() || until < Math.max(packed.last(), commitOf(packed))) {
             return null;
         }
-        RecoveryRule.Base base = selectBase(packed, removedAt, last, includesFile);
-        return base.isSufficient(() -> false)
-                ? recipe(base, /* hasBase= */ true, last, includesFile, /* recordsFrom= */ 0)
+        RecoveryRule.Base base = selectBase(packed, removedAt, until, includesFile);
+        // With a pack entry, the rule does not ask whether the journal has the creation.
+        return base.isSufficient(/* journalHasCreation= */ () -> false)
+                ? recipe(base, /* isBaseUsable= */ true, until, includesFile, /* logFrom= */ 0)
                 : null;
     }
 
@@ -315,10 +317,12 @@ public final class ObjectHistory {
      * call may have been committed after the position of the pack.
      */
     private long commitOf(PackedObject packed) {
+        // The entry's floor is the last position that was merged into it. The journal may still have that state, or
+        // only the record that has committed it.
         Logged merged = logged.get(packed.floor());
         return merged != null && packed.image() != null
                 ? merged.committedAt()
-                : decisions.getOrDefault(packed.floor(), 0L);
+                : commitByPrunedState.getOrDefault(packed.floor(), 0L);
     }
 
     /**
@@ -328,35 +332,35 @@ public final class ObjectHistory {
      * @param compacted the position up to which the journal may lack records of this object, even after one of its
      *     files
      */
-    Recipe fromLog(long last, Predicate<Snapshot> includesFile, long logFrom, long compacted) {
-        long removedAt = lastRemovalUpTo(last);
-        RecoveryRule.Base base = selectBase(/* packed= */ null, removedAt, last, includesFile);
-        boolean isSufficient = base.isSufficient(() -> journalHasCreation(removedAt, logFrom));
-        boolean lacksLaterRecords = base.hasState() && base.position() < Math.min(compacted, last);
-        boolean hasBase = isSufficient && !lacksLaterRecords;
-        return recipe(base, hasBase, last, includesFile, logFrom);
+    Recipe fromLog(long until, Predicate<Snapshot> includesFile, long logFrom, long compacted) {
+        long removedAt = lastRemovalUpTo(until);
+        RecoveryRule.Base base = selectBase(/* packed= */ null, removedAt, until, includesFile);
+        boolean hasFileOrCreation = base.isSufficient(() -> journalHasCreation(removedAt, logFrom));
+        boolean lacksLaterRecords = base.hasState() && base.position() < Math.min(compacted, until);
+        boolean isBaseUsable = hasFileOrCreation && !lacksLaterRecords;
+        return recipe(base, isBaseUsable, until, includesFile, logFrom);
     }
 
     /**
-     * Adds to a base the logged states that were committed, and not rolled back, as of {@code last}. Those that begin
-     * before {@code recordsFrom} are skipped. The state is unknown if {@code hasBase} is false or there is a gap,
+     * Adds to a base the logged states that were committed, and not rolled back, as of {@code until}. Those that begin
+     * before {@code logFrom} are skipped. The state is unknown if {@code isBaseUsable} is false or there is a gap,
      * unless a full state follows, which needs nothing before it.
      */
     private Recipe recipe(
-            RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> includesFile, long recordsFrom) {
-        long removedAt = lastRemovalUpTo(last);
+            RecoveryRule.Base base, boolean isBaseUsable, long until, Predicate<Snapshot> includesFile, long logFrom) {
+        long removedAt = lastRemovalUpTo(until);
         long position = base.hasState() ? base.position() : removedAt;
-        boolean isKnown = hasBase;
-        long certainUntil = position; // Missing files up to here do not matter.
+        boolean isKnown = isBaseUsable;
+        long lastFullState = position; // Files that are missing before this position do not matter.
         List<Logged> used = new ArrayList<>();
-        for (Logged each : logged.subMap(position, false, last, true).values()) {
-            if (each.first() < recordsFrom || each.committedAt() > last || hasAbortedChanges(each.last(), last)) {
+        for (Logged each : logged.subMap(position, false, until, true).values()) {
+            if (each.first() < logFrom || each.committedAt() > until || hasAbortedChanges(each.last(), until)) {
                 continue;
             }
             RecoveryRule.Step step = RecoveryRule.Step.of(each.base(), position);
             if (step == RecoveryRule.Step.REPLACE) {
                 used.clear();
-                certainUntil = each.last();
+                lastFullState = each.last();
                 isKnown = true;
             } else if (step == RecoveryRule.Step.GAP) {
                 isKnown = false;
@@ -369,14 +373,14 @@ public final class ObjectHistory {
         boolean exists = base.packed() != null
                 || base.hasState()
                 || position > removedAt
-                || hasCommandOrListedFile(removedAt, last, includesFile);
-        boolean isCertain = missesNoFile(newestFileOf(base), certainUntil, last, includesFile);
-        return new Recipe(this, base, used, position, last, isKnown, isCertain, exists);
+                || hasCommandOrListedFile(removedAt, until, includesFile);
+        boolean isCertain = missesNoFile(newestFileOf(base), lastFullState, until, includesFile);
+        return new Recipe(this, base, used, position, until, isKnown, isCertain, exists);
     }
 
-    private boolean hasCommandOrListedFile(long removedAt, long last, Predicate<Snapshot> includesFile) {
-        return firstCommands.values().stream().anyMatch(each -> each >= removedAt && each <= last)
-                || directoryEntries.subMap(removedAt, true, last, true).values().stream()
+    private boolean hasCommandOrListedFile(long removedAt, long until, Predicate<Snapshot> includesFile) {
+        return firstCommandByNumber.values().stream().anyMatch(each -> each >= removedAt && each <= until)
+                || directoryEntries.subMap(removedAt, true, until, true).values().stream()
                         .anyMatch(each -> !isOfLaterFile(each, includesFile));
     }
 
@@ -390,19 +394,19 @@ public final class ObjectHistory {
         return packed == null ? 0 : packed.file();
     }
 
-    /** Selects the base by the rule of recovery, among the pack and the files from the removal to {@code last}. */
+    /** Selects the base by the rule of recovery, among the pack and the files from the removal to {@code until}. */
     private RecoveryRule.Base selectBase(
-            @Nullable PackedObject packed, long removedAt, long last, Predicate<Snapshot> includesFile) {
+            @Nullable PackedObject packed, long removedAt, long until, Predicate<Snapshot> includesFile) {
         List<StoredCheckpoint> sinceCreation = files.descendingMap().values().stream()
                 .filter(each -> each.position() >= removedAt)
                 .toList();
         return RecoveryRule.base(
                 sinceCreation,
                 packed,
-                each -> each.position() <= last
+                each -> each.position() <= until
                         && includesFile.test(each.snapshot())
-                        && !hasAbortedChanges(each.position(), last),
-                any -> true);
+                        && !hasAbortedChanges(each.position(), until),
+                /* isReadable= */ any -> true);
     }
 
     /**
@@ -416,10 +420,10 @@ public final class ObjectHistory {
         return oldest != null && !includesFile.test(oldest.snapshot());
     }
 
-    /** Returns whether the state at a position includes a record that was cancelled later, up to {@code last}. */
-    private boolean hasAbortedChanges(long position, long last) {
-        return aborted.headMap(position, true).values().stream()
-                .anyMatch(abortPosition -> abortPosition > position && abortPosition <= last);
+    /** Returns whether the state at a position includes a record that was cancelled later, up to {@code until}. */
+    private boolean hasAbortedChanges(long position, long until) {
+        return abortByRecord.headMap(position, true).values().stream()
+                .anyMatch(abortPosition -> abortPosition > position && abortPosition <= until);
     }
 
     /**
@@ -434,8 +438,8 @@ public final class ObjectHistory {
         if (creations.isEmpty()) {
             return false;
         }
-        // The creation counts only if there is no sign of an older object: an earlier removal, or a first directory
-        // entry with a number whose creation is missing.
+        // An older object with this identity may have been pruned from the journal. Its signs are an earlier removal,
+        // or a first directory entry with a number whose creation is missing.
         return removals.lower(creations.first()) == null
                 && (directoryEntries.isEmpty()
                         || creations.contains(
@@ -443,16 +447,17 @@ public final class ObjectHistory {
     }
 
     /**
-     * Returns whether each checkpoint file that the journal names between two positions has a copy in the journal, or
-     * is known to belong to a later point in time.
+     * Returns whether no checkpoint file after the state at {@code after} is needed. A file that is newer than
+     * {@code newestFile} may have changes that no journaled call has made. That is harmless if the journal has a copy
+     * of the file's state before the directory entry that lists it, or if the file belongs to a later point in time.
      */
-    private boolean missesNoFile(long newestFile, long after, long last, Predicate<Snapshot> includesFile) {
+    private boolean missesNoFile(long newestFile, long after, long until, Predicate<Snapshot> includesFile) {
         Map.Entry<Long, CheckpointDirectory.Entry> before = directoryEntries.floorEntry(after);
         long newest =
                 Math.max(newestFile, before == null ? 0 : before.getValue().newest());
         long newestListedAt = before == null ? 0 : before.getKey();
         for (Map.Entry<Long, CheckpointDirectory.Entry> each :
-                directoryEntries.subMap(after, false, last, true).entrySet()) {
+                directoryEntries.subMap(after, false, until, true).entrySet()) {
             long number = each.getValue().newest();
             if (number <= newest) {
                 continue; // The entry only repeats an earlier one, so that the journal can be pruned past that.

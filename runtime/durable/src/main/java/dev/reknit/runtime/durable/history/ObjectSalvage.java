@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #run} plans everything before it writes: {@link #checkStates} finds the breaks among the saved states,
  * {@link #checkCalls} those among the commands after them, and {@link #rollBackPartners} spreads them to other objects.
  * Each step may replace an object's planned state by an earlier one. A state is planned as a <i>recipe</i>, which lists
- * a base and the redo records or logged checkpoints (<i>logged states</i>) to apply to it.
+ * a base and the redo records or logged checkpoints (<i>logged states</i>) to apply to it. The recipe's
+ * {@code position()} is that of the last of these, and its commands go on from there up to {@code last()}.
  */
 public final class ObjectSalvage {
     private static final int STATES_PER_BATCH = 200;
@@ -51,7 +52,10 @@ public final class ObjectSalvage {
     /** The states to write, by object; null for an object of which nothing usable is left. */
     private final Map<Identity, ObjectHistory.@Nullable Recipe> plannedStates = new TreeMap<>(Identity.ORDER);
 
-    /** The objects that are affected by lost records, each with the last position that is still valid for it. */
+    /**
+     * The objects that are affected by lost records, each with the last position that is still valid for it. Only these
+     * cause a rollback of partners; a break that is due to a missing file does not.
+     */
     private final Map<ObjectHistory, Long> validUpTo = new HashMap<>();
 
     /** See {@link Result#losses}. */
@@ -96,20 +100,22 @@ public final class ObjectSalvage {
             Identity identity, boolean isUnrecoverable, boolean missesFile, List<ObjectHistory.Recipe> withCalls) {
         ObjectHistory.Recipe recipe = recipeAt(identity, timeline.last());
         boolean isSuspect = isUnrecoverable || missesFile;
-        ObjectHistory.Recipe usable = upToBreak(recipe, isSuspect);
-        if (usable.last() < recipe.last()) {
+        ObjectHistory.Recipe usable = cutAtBreak(recipe, isSuspect);
+        boolean hasBreak = usable.last() < recipe.last();
+        if (hasBreak) {
             planRewrite(usable, "loses its changes from position " + (usable.last() + 1) + " to " + recipe.position());
         } else if (isUnrecoverable) {
-            plannedStates.put(identity, recipe);
+            plannedStates.put(identity, recipe); // All of the recipe is usable, but recovery needs a new base.
         }
+        // Without a break, the object may still lack changes that only a missing file had.
         if (isSuspect && !(recipe.isKnown() && recipe.isCertain())) {
             losses.putIfAbsent(
                     identity, "continues from an older checkpoint, and may lose changes that are not in the journal");
         }
         if (plannedStates.containsKey(identity) && !canRebuild(identity, usable)) {
-            plannedStates.put(identity, null);
-        } else if (recipe.object().hasCalls() && isLostBetween(usable.position(), usable.last() + 1)) {
-            withCalls.add(usable);
+            plannedStates.put(identity, null); // The object is lost.
+        } else if (recipe.object().hasCalls() && isLostUpTo(usable.position(), usable.last())) {
+            withCalls.add(usable); // The lost records may have been commands after the saved state.
         }
     }
 
@@ -123,36 +129,49 @@ public final class ObjectSalvage {
     }
 
     /**
-     * Returns the part of a recipe before its first logged state that is incomplete or lacks its base.
-     * {@code isSuspect} means that the object is already known to have lost data, so that every gap is a break.
+     * Returns the part of a recipe before its first logged state that is incomplete or lacks its base. If lost records
+     * are the cause, notes the break in {@link #validUpTo}.
+     *
+     * @param isSuspect whether the object is already known to have lost data, so that every gap is a break
      */
-    private ObjectHistory.Recipe upToBreak(ObjectHistory.Recipe recipe, boolean isSuspect) {
+    private ObjectHistory.Recipe cutAtBreak(ObjectHistory.Recipe recipe, boolean isSuspect) {
+        // The position of the state that the base and the logged states so far yield.
         long reached = recipe.base().hasState()
                 ? recipe.base().position()
                 : recipe.object().lastRemovalUpTo(recipe.last());
         for (int i = 0; i < recipe.logged().size(); i++) {
             ObjectHistory.Logged each = recipe.logged().get(i);
-            // Recovery skips a logged state whose base is missing, unless it is a commit. A commit is a single redo
-            // record, or a logged checkpoint that takes effect through a later record.
-            boolean isCommit = each.first() == each.last() || each.committedAt() != each.last();
             boolean isGap = RecoveryRule.Step.of(each.base(), reached) == RecoveryRule.Step.GAP;
             boolean missesRecords =
-                    isLostBetween(each.first(), each.last()) || (isGap && isLostBetween(reached, each.base() + 1));
+                    isLostBetween(each.first(), each.last()) || (isGap && isLostUpTo(reached, each.base()));
             if (missesRecords) {
                 validUpTo.put(recipe.object(), each.first() - 1);
             }
-            if (missesRecords || (isGap && (isCommit || isSuspect))) {
+            // Recovery skips a logged state whose base is missing, unless it is a commit.
+            if (missesRecords || (isGap && (isCommit(each) || isSuspect))) {
                 // If the full state at the start is itself incomplete, fall back on the states before it.
                 if (i == 0 && each.base() == 0) {
-                    return upToBreak(recipeAt(recipe.object().identity(), each.first() - 1), /* isSuspect= */ true);
+                    return cutAtBreak(recipeAt(recipe.object().identity(), each.first() - 1), /* isSuspect= */ true);
                 }
-                return recipe.upTo(i, reached, each.first() - 1);
+                return recipe.upTo(/* states= */ i, reached, /* until= */ each.first() - 1);
             }
             if (!isGap) {
                 reached = each.last();
             }
         }
         return recipe;
+    }
+
+    /** Returns whether a logged state holds the changes of a call, as opposed to being a mere checkpoint. */
+    private static boolean isCommit(ObjectHistory.Logged state) {
+        boolean isRedoRecord = state.first() == state.last();
+        boolean isCommittedByLaterRecord = state.committedAt() != state.last();
+        return isRedoRecord || isCommittedByLaterRecord;
+    }
+
+    /** Returns whether a record after one position, up to and including another, was destroyed. */
+    private boolean isLostUpTo(long after, long last) {
+        return isLostBetween(after, last + 1);
     }
 
     /** Returns whether a record strictly between two positions was destroyed. */
@@ -178,7 +197,10 @@ public final class ObjectSalvage {
     private final class CallChain {
         private long position;
         private long hash;
+
+        /** Whether a declaration was read. Commands cannot be replayed without one. */
         private boolean isDeclared;
+
         private long brokenAt = UNBROKEN;
 
         CallChain(long position, long hash) {

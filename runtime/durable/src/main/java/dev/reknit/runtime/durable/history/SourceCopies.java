@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A candidate is compared with the newest backup by two ids. The <i>store id</i> is common to a store and all its
  * clones, and so excludes unrelated stores. The <i>copy id</i> distinguishes a restored or copied store from its
- * original, where it is empty.
+ * original, where it is empty. It is null if it is unknown.
  *
  * <p>A copy has all calls that were acknowledged before its time {@code asOf}. That is {@link Instant#MAX} for a copy
  * that is known to be up to date, and {@link Instant#EPOCH} if nothing is known.
@@ -69,17 +69,19 @@ public final class SourceCopies {
             return null;
         }
         String copyId = StoreLayout.copyId(folder);
-        boolean isAtItsPath = newestBackup.path().equals(folder.toString())
-                && copyId.equals(newestBackup.info().copyId());
+        boolean hasSourcePath = newestBackup.path().equals(folder.toString());
+        boolean isSourceItself =
+                hasSourcePath && copyId.equals(newestBackup.info().copyId());
         // At another path, a store with its original history cannot be told from a copy of its files.
-        boolean mayBeSource = newestBackup.path().equals(folder.toString())
-                || !History.of(folder).equals(History.ORIGINAL);
-        if (!isAtItsPath && !(mayBeSource && backups.sourceOf(folder).equals(source))) {
+        boolean mayBeSource = hasSourcePath || !History.of(folder).equals(History.ORIGINAL);
+        boolean isSource =
+                isSourceItself || (mayBeSource && backups.sourceOf(folder).equals(source));
+        if (!isSource) {
             return null;
         }
         StoreView view = StoreView.of(folder, /* keys= */ null);
         if (view.durable() < view.first()) {
-            return null;
+            return null; // The journal has no intact record.
         }
         Flaw flaw = view.flaw();
         // A torn last write was never acknowledged as durable. Other damage, or being a standby, may mean missing

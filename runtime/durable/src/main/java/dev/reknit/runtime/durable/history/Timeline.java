@@ -46,11 +46,15 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The <i>moment</i> is the point in time, given as a time or as a journal position. The <i>log</i> is the journal.
+ * Its beginning may be <i>pruned</i>, in which case files and packs have to supply the older states.
  */
 public final class Timeline {
     /** The stored size of the states that a caller should {@link #load} at once. */
     public static final long BATCH_BYTES =
             Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+
+    /** Stands for a time that excludes no pack entry. */
+    private static final Instant ANY_TIME = Instant.MAX;
 
     private final List<Store> stores;
     private final Moment moment;
@@ -115,13 +119,15 @@ public final class Timeline {
         PackFinder finder = new PackFinder(stores.get(0));
         stores.forEach(store -> store.snapshots().forEach(each -> index.noteFile(store, each, finder, backupFiles)));
         this.packs = new BasePacks(stores.get(0), finder);
+        // Records that are destroyed, but that the packs replace, count as pruned, together with those before them.
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> index.register(identity, number));
         // Index the journal, and find the last position of the moment.
         journal.readEncoded(0, (position, type, data) -> {
             int bytes = data.remaining();
             JournalRecord record = JournalRecord.read(position, type, data);
-            // Records after the backup say nothing about the backup's packs.
+            // The journal announces each pack, so the finder learns which ones are missing, and BasePacks asks it
+            // later. Records after the backup say nothing about the backup's packs.
             if (backupFiles.isEmpty() || position <= backupEnd) {
                 finder.read(record);
             }
@@ -156,9 +162,15 @@ public final class Timeline {
         return journal.lostRecords();
     }
 
+    /** Returns the position of the last destroyed record up to a position; 0 if there is none. */
     private long lastLostUpTo(long position) {
         Map.Entry<Long, Long> range = lostRecords().floorEntry(position);
         return range == null ? 0 : Math.min(position, range.getValue());
+    }
+
+    /** Returns the last position that is pruned; 0 if the journal is complete. */
+    private long lastPruned() {
+        return logFrom - 1;
     }
 
     /** Returns the position up to which the timeline's initial packs replace the journal. */
@@ -212,7 +224,7 @@ public final class Timeline {
     public Recipe of(Identity identity, long until, Predicate<Snapshot> includesFile) {
         ObjectHistory object = Objects.requireNonNullElseGet(index.find(identity), () -> new ObjectHistory(identity));
         // The packs of a backup precede the moment. Only the store's own packs have to be checked against the time.
-        Instant time = backupFiles.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
+        Instant time = backupFiles.isEmpty() && moment.isTime() ? moment.time() : ANY_TIME;
         Recipe recipe = recipe(object, until, time, includesFile);
         boolean hasNoSavedState = !recipe.hasCheckpoint() && recipe.base().packed() == null;
         // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
@@ -221,17 +233,18 @@ public final class Timeline {
     }
 
     /**
-     * Returns whether a position may lie in the pruned part of the journal: it precedes the first remaining position
-     * or, unless {@code time} is {@link Instant#MAX}, the first remaining timestamp.
+     * Returns whether records after {@code until} may have been pruned. A position that was derived from a time is
+     * reliable only if a remaining record with a timestamp precedes that time.
      */
     private boolean mayBePruned(long until, Instant time) {
-        long firstRemaining = time.equals(Instant.MAX) ? logFrom - 1 : firstTimedPosition;
-        return logFrom > 1 && until < firstRemaining;
+        long firstReliable = time.equals(ANY_TIME) ? lastPruned() : firstTimedPosition;
+        return lastPruned() > 0 && until < firstReliable;
     }
 
     /**
      * Returns the recipe for an object's state. The time decides whether a pack entry applies, since the time cannot be
-     * converted to a position once the log is pruned.
+     * converted to a position once the log is pruned. Without the entry, the recipe needs to know up to which position
+     * the journal may lack records of the object ({@code compacted}).
      */
     private Recipe recipe(ObjectHistory object, long until, Instant time, Predicate<Snapshot> includesFile) {
         PackedObject packed;
@@ -239,13 +252,14 @@ public final class Timeline {
             packed = packs.find(object);
         } catch (StoreCorruptException damaged) {
             // The object may be in the damaged pack, so any of its pruned records may be missing.
-            Recipe withoutPack = object.fromLog(until, includesFile, logFrom, /* compacted= */ logFrom - 1);
+            Recipe withoutPack = object.fromLog(until, includesFile, logFrom, /* compacted= */ lastPruned());
             if (withoutPack.isKnown()) {
                 return withoutPack;
             }
             throw damaged;
         }
         if (packed == null) {
+            // Compaction has taken no record of this object from the journal.
             return object.fromLog(until, includesFile, logFrom, /* compacted= */ 0);
         }
         if (packed.number() != 0) {
@@ -261,7 +275,7 @@ public final class Timeline {
                 return fromPack;
             }
         }
-        return object.fromLog(until, includesFile, logFrom, /* compacted= */ Math.min(packed.last(), logFrom - 1));
+        return object.fromLog(until, includesFile, logFrom, /* compacted= */ Math.min(packed.last(), lastPruned()));
     }
 
     /**
@@ -272,7 +286,9 @@ public final class Timeline {
         if (backupFiles.contains(Snapshot.file(snapshot.number()))) {
             return true;
         }
-        return moment.time().equals(Instant.MAX)
+        // Unlike isTime(), this lets a moment that has both a time and a position, the end of a backup, use its time.
+        boolean hasOnlyPosition = moment.time().equals(Instant.MAX);
+        return hasOnlyPosition
                 ? snapshot.position() < last
                 : !snapshot.created().isAfter(moment.time());
     }
@@ -297,7 +313,7 @@ public final class Timeline {
      */
     public List<Recipe> withPartners(Identity identity) {
         PackedObject packed = packs.find(index.register(identity, 0));
-        if (packed != null && packed.lastUnit() > last && last + 1 < logFrom) {
+        if (packed != null && packed.lastUnit() > last && last < lastPruned()) {
             throw refused(
                     identity,
                     "it has shared a transaction since, whose partners are unknown because the journal was"
@@ -309,7 +325,7 @@ public final class Timeline {
                         identity,
                         object,
                         of(identity),
-                        (partner, until) -> recipe(partner, until, Instant.MAX, file -> true));
+                        (partner, until) -> recipe(partner, until, ANY_TIME, file -> true));
     }
 
     /**

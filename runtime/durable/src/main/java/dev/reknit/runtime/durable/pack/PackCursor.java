@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * joined with the older one. Not thread-safe.
  */
 public final class PackCursor {
-    private final List<Position> positions = new ArrayList<>();
+    private final List<PackHead> heads = new ArrayList<>();
     private final @Nullable Consumer<String> skipped;
 
     /** The next entry of one pack. */
-    private final class Position {
+    private final class PackHead {
         private final Pack pack;
         private int blockNumber = -1;
         private PackBlock block = new PackBlock(PackEntry.EMPTY);
         private @Nullable PackEntry entry;
 
-        Position(Pack pack) {
+        PackHead(Pack pack) {
             this.pack = pack;
         }
 
@@ -78,7 +78,7 @@ public final class PackCursor {
         PackEntry seek(Identity identity) {
             int wanted = pack.index().blockOf(identity);
             if (wanted > blockNumber) {
-                blockNumber = wanted - 1;
+                blockNumber = wanted - 1; // peek() then reads the wanted block as the next one.
                 block = new PackBlock(PackEntry.EMPTY);
                 entry = null;
             }
@@ -100,25 +100,26 @@ public final class PackCursor {
      * As the other constructor, but skips damaged blocks and reports their key ranges, unless {@code skipped} is null.
      */
     public PackCursor(List<Pack> packs, @Nullable Consumer<String> skipped) {
-        packs.forEach(each -> positions.add(new Position(each)));
+        packs.forEach(each -> heads.add(new PackHead(each)));
         this.skipped = skipped;
     }
 
     /** Skips the entries before an identity. */
     public PackCursor seek(Identity identity) {
-        positions.forEach(each -> each.seek(identity));
+        heads.forEach(each -> each.seek(identity));
         return this;
     }
 
     /** Looks up objects in ascending order, reading each block once. Not to be mixed with {@link #next}. */
     public @Nullable PackEntry find(Identity identity) {
         PackEntry found = null;
-        for (Position each : positions) {
+        for (PackHead each : heads) {
             found = join(found, each.find(identity));
             if (found != null && !found.isContinuation()) {
                 return found;
             }
         }
+        // A continuation without an older entry becomes a complete entry.
         return found == null ? null : found.over(/* older= */ null);
     }
 
@@ -137,8 +138,8 @@ public final class PackCursor {
     public @Nullable PackEntry next() {
         for (Identity least = least(); least != null; least = least()) {
             PackEntry found = null;
-            boolean mayBeSuperseded = false;
-            for (Position each : positions) {
+            boolean mayBeSuperseded = false; // The packs come newest first, so a loss affects only the later ones.
+            for (PackHead each : heads) {
                 if (each.entry != null && each.entry.identity().equals(least)) {
                     if (!mayBeSuperseded) {
                         found = join(found, each.entry);
@@ -157,7 +158,7 @@ public final class PackCursor {
 
     private @Nullable Identity least() {
         Identity least = null;
-        for (Position each : positions) {
+        for (PackHead each : heads) {
             PackEntry entry = each.peek();
             if (entry != null && (least == null || Identity.ORDER.compare(entry.identity(), least) < 0)) {
                 least = entry.identity();

@@ -39,8 +39,8 @@ public record PackedObject(
         boolean mayHaveMessages) {
 
     /**
-     * The floor of a {@linkplain PackEntry#isContinuation continuation}. Releases that do not support continuations
-     * reject the object.
+     * The floor of a <i>continuation</i>: an entry that only adds records to the object's entry in an older pack.
+     * Releases that do not support continuations reject the object.
      */
     public static final long CONTINUES = Long.MAX_VALUE;
 
@@ -130,11 +130,23 @@ public record PackedObject(
         }
     }
 
-    /** Joins this continuation with the entry that it continues; {@code older} is null if the object had no entry. */
+    /**
+     * Joins this continuation with the entry that it continues; {@code older} is null if the object had no entry. The
+     * added records are not merged, so it is unknown whether the result has messages.
+     */
     PackedObject after(@Nullable PackedObject older) {
         if (older == null) {
             return new PackedObject(
-                    identity, number, 0, 0, last, millis, lastUnit, null, records, /* mayHaveMessages= */ true);
+                    identity,
+                    number,
+                    /* floor= */ 0,
+                    /* file= */ 0,
+                    last,
+                    millis,
+                    lastUnit,
+                    /* image= */ null,
+                    records,
+                    /* mayHaveMessages= */ true);
         }
         List<Carried> all = new ArrayList<>(older.records);
         all.addAll(records);

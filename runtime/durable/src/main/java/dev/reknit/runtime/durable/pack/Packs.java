@@ -46,6 +46,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
                 return found;
             }
         }
+        // A continuation without an older entry becomes a complete entry.
         return found == null ? null : found.over(/* older= */ null);
     }
 
@@ -82,7 +83,8 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         List<Identity> found = new ArrayList<>();
         for (Pack pack : all) {
             PackIndex index = pack.index();
-            int end = found.size() + limit;
+            int end = found.size() + limit; // The limit applies to each pack.
+            // Read from the block of the previous object on, until the blocks begin with a later name.
             for (int i = Math.max(0, index.blockOf(previous));
                     i < index.blocks()
                             && found.size() < end
@@ -104,6 +106,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
             return; // The objects in this block cannot be loaded, and must not hold up the messages of the others.
         }
         for (PackEntry each = block.next(); each != null; each = block.next()) {
+            // This entry may be superseded, so the object's effective entry is tested too.
             if (each.mayHaveMessages()
                     && Identity.ORDER.compare(each.identity(), previous) > 0
                     && mayHaveMessages(each.identity())) {
