@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The storage consists of numbered <i>cells</i>. Each <i>register</i>, the Paxos state of one name, has a cell. One
  * more cell has the {@link Roll}: the list of the registers, the {@link Membership} as this member knows it, and its
- * <i>incarnation</i>. That is a random id, which an empty store gets from the request {@code ENLIST}. A membership lists
- * incarnations, so a store that was wiped, and has forgotten its promises, no longer votes.
+ * <i>incarnation</i>. That is a random id, which an empty store gets from the request {@code ENLIST}. A membership
+ * lists incarnations, so a store that was wiped, and has forgotten its promises, no longer votes.
  */
 final class Acceptor {
     static final int MAX_NAMES = 10_000;

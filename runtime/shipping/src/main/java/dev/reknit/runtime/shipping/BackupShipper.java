@@ -168,11 +168,13 @@ final class BackupShipper {
         confirm(currentTerm);
         Upload to = upload(currentTerm);
         Map<String, Stamp> now = scan();
+        // Verify again the files that have changed, and those that a failed shipment has not delivered.
         to.distrust(name -> !Objects.equals(now.get(name), localStamps.get(name)));
         to.distrustUnsent();
         localStamps = now;
         List<StoreFiles.Part> local = new ArrayList<>();
-        now.forEach((name, stamp) -> local.add(new StoreFiles.Part(name, stamp.size, stamp.size, 0)));
+        now.forEach((name, stamp) ->
+                local.add(new StoreFiles.Part(name, stamp.size, /* end= */ stamp.size, /* next= */ 0)));
         List<StoreFiles.Part> parts;
         CopyAudit.Repository audit;
         try {
@@ -199,7 +201,7 @@ final class BackupShipper {
                     checkUnchanged(now);
                     confirm(currentTerm);
                 });
-        confirm(currentTerm);
+        confirm(currentTerm); // The shipment counts only if no takeover has begun before it was written.
         shipped = generation;
         sweptMillis = 0; // Makes a sweep due.
         newest = audit.newest() == null ? newest : audit.newest();

@@ -111,8 +111,8 @@ final class SiteFolder implements RemoteFolder {
         if (bytes == null) {
             throw new NoSuchFileException(from);
         }
-        boolean isPack = from.equals(BackupFile.PACK.unborn());
-        awaitUploads(isPack ? UPLOADS - 1 : 0);
+        boolean isPack = from.equals(BackupFile.PACK.unborn()); // The temporary name of a new pack.
+        awaitUploads(isPack ? UPLOADS - 1 : 0); // A pack needs only room for one more upload.
         checkLock();
         boolean exists = sizes().put(to, (long) bytes.length) != null;
         uploads.put(to, IoThread.begin(() -> upload(to, bytes, exists)));
@@ -227,7 +227,7 @@ final class SiteFolder implements RemoteFolder {
         @Override
         public void close() throws IOException {
             if (!name.endsWith(SmallFiles.UNFINISHED)) {
-                rename(name, name);
+                rename(name, name); // Uploads the file, which already has its final name.
             }
         }
     }

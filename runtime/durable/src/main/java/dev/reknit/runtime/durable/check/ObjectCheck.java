@@ -82,6 +82,7 @@ final class ObjectCheck {
     private long load(Object blank, ObjectSource source, Store store) {
         RecoveryRule.Base base = source.base();
         source.read(base, this::decode);
+        // A whole state in the journal replaces all that was read before it, so the callback starts a new one.
         LoggedCheckpoints newer = new LoggedCheckpoints(
                 source.logged(), base, () -> state = new ReadRehearsal(types, found::add), this::decode);
         newer.read(source, store);
@@ -148,6 +149,7 @@ final class ObjectCheck {
             Map<Integer, Object> known = Identities.find(numbers, state::find, call.position(), invoker);
             var unused = Replay.method(call.position(), invoker); // Throws if the method no longer exists.
             byte[] bytes = JournalRecord.bytes(data);
+            // The arguments are decoded and converted only to see whether that fails.
             invoker.generic()
                     .convert(
                             decoding.arguments(bytes, 0, bytes.length, invoker.stored(), invoker.today(), known),

@@ -76,21 +76,21 @@ public final class RecoveryCheck {
     /** As {@link #check}, and passes on each instance that has received its state. It is not durable. */
     public void read(Folder folder, @Nullable KeyProvider keys, Consumer<Object> to) {
         try (ReadOnlyStore store = new ReadOnlyStore(folder, keys)) {
-            store.forEach(each -> check(store, each, to));
+            store.forEach(each -> checkObject(store, each, to));
         }
     }
 
     /** Several classes may share a name, so the object counts as recoverable if one of them can recover it. */
-    private void check(ReadOnlyStore store, Identity stored, Consumer<Object> to) {
+    private void checkObject(ReadOnlyStore store, Identity stored, Consumer<Object> to) {
         List<DurableClass> named = claimants.named(stored.name());
         Set<Difference> found = null;
         String objection = null;
         for (DurableClass each : named) {
             objection = claimants.objection(each, stored.key()); // Why this class would not find the object.
             if (objection == null) {
-                found = check(store, stored, each, to);
+                found = checkAs(store, stored, each, to);
                 if (found == null) {
-                    return;
+                    return; // The object is checked under another name.
                 } else if (!isRejected(found)) {
                     break;
                 }
@@ -104,7 +104,7 @@ public final class RecoveryCheck {
     }
 
     /** Returns null if the object is checked under another name. */
-    private static @Nullable Set<Difference> check(
+    private static @Nullable Set<Difference> checkAs(
             ReadOnlyStore store, Identity stored, DurableClass type, Consumer<Object> to) {
         Identity own = stored.named(type.name());
         try {
@@ -119,6 +119,7 @@ public final class RecoveryCheck {
             }
             return found;
         } catch (StateRecoveryException twoStates) {
+            // Thrown if the current name and a former one have unrelated states.
             return Set.of(new Difference(Effect.REJECTED, type.name(), twoStates.getMessage() + '.'));
         } catch (LinkageError failure) {
             throw BuildException.notLoaded(

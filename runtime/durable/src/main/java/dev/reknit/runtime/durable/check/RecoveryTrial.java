@@ -242,8 +242,9 @@ public final class RecoveryTrial {
         for (Observed each : constructed) {
             each.state = null;
             each.self = null;
-            // Objects that the runtime has constructed can stay. One that resolves a reference yields to a new object
-            // while it is unused, and Checkpoints.get returns its own object again.
+            // Objects that the runtime has constructed can stay. A provisional one was constructed to resolve a
+            // reference and is still unused, so the next object with its identity replaces it. One that was obtained by
+            // key is reused.
             if (!each.durable.context().isProvisional()
                     && !each.durable.context().isObtainedByKey()) {
                 each.durable.end("it was recovered from a temporary copy by a test");

@@ -218,8 +218,8 @@ final class Compaction {
     }
 
     /**
-     * Returns whether an object is not loaded and has no record after the compaction's position. The first check must
-     * come first: an object that is loaded after it starts from the state as of that position, or from a later one.
+     * Returns whether an object is not loaded and has no record after the compaction's position. The order of the
+     * checks matters: an object that is loaded after the first check writes all its new records after that position.
      */
     private boolean isPassive(Identity identity, @Nullable LoggedObject logged) {
         return !store.isLive(identity) && (logged == null || logged.last() <= position);

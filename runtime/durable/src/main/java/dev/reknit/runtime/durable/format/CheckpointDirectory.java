@@ -58,7 +58,7 @@ public final class CheckpointDirectory {
     @GuardedBy("this")
     private final List<Deleted> unfinished = new ArrayList<>();
 
-    /** A journal position at or before the oldest entry; 0 if some entry is not in the journal. */
+    /** A journal position at or before the oldest entry; {@link Long#MAX_VALUE} until there is one. */
     @GuardedBy("this")
     private long oldestPosition = Long.MAX_VALUE;
 

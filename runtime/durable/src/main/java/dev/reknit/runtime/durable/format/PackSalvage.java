@@ -213,8 +213,7 @@ public final class PackSalvage {
                 mayBeOutdated |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
             }
             // A tombstone only says that the packs have no state, so it also suits an object that lives outside of
-            // them.
-            // A continuation that is left has no older entry, and becomes a complete one.
+            // them. A continuation that is left has no older entry, and becomes a complete one.
             PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(/* older= */ null);
             to.accept(mayBeOutdated ? resolveOutdated(found, uncertain) : found);
             each = nextIdentity(each, heads);

@@ -86,15 +86,15 @@ public final class PastState {
     /** Reads a record of the object other than a commit, if the state includes the record. */
     void readLog(JournalRecord record, int type, ByteBuffer data) {
         long position = record.position();
-        if (!(record instanceof JournalRecord.CheckpointPart part)) {
-            if (position > recipe.position() && position <= recipe.last()) {
-                commands.add(new Command(position, type, ByteBuffer.wrap(JournalRecord.bytes(data))));
+        if (record instanceof JournalRecord.CheckpointPart part) {
+            if (!unread.isEmpty() && position >= unread.element().first()) {
+                LoggedState whole = parts.add(part);
+                if (whole != null) {
+                    apply(whole);
+                }
             }
-        } else if (!unread.isEmpty() && position >= unread.element().first()) {
-            LoggedState whole = parts.add(part);
-            if (whole != null) {
-                apply(whole);
-            }
+        } else if (position > recipe.position() && position <= recipe.last()) {
+            commands.add(new Command(position, type, ByteBuffer.wrap(JournalRecord.bytes(data))));
         }
     }
 
@@ -106,9 +106,10 @@ public final class PastState {
     }
 
     private void apply(LoggedState next) {
-        // Earlier releases wrote a state at position 0. The first changes to it have base 0, as a full state does.
-        boolean mayBeChanges = recipe.base().precedesJournal()
-                && unread.size() == recipe.logged().size();
+        // Base 0 normally marks a full state. But earlier releases wrote a file at position 0, and the first changes to
+        // that file have base 0 too. Only their contents then tell the two apart.
+        boolean isFirst = unread.size() == recipe.logged().size();
+        boolean mayBeChanges = recipe.base().precedesJournal() && isFirst;
         unread.remove();
         header = new CheckpointHeader(
                 object().identity(),

@@ -46,7 +46,7 @@ public final class OutboxSweep {
     private final Environment environment;
     private final Set<Class<?>> reportedFailures = new HashSet<>();
     private final DurableClass type;
-    private final Function<String, @Nullable Object> load;
+    private final Function<String, @Nullable Object> loader;
     private final List<ObjectContext> delivering = new ArrayList<>();
 
     /** The key after which the next page begins; null at the start of a pass. */
@@ -64,11 +64,11 @@ public final class OutboxSweep {
     private volatile boolean stopped;
 
     public OutboxSweep(
-            ObjectHome home, Environment environment, DurableClass type, Function<String, @Nullable Object> load) {
+            ObjectHome home, Environment environment, DurableClass type, Function<String, @Nullable Object> loader) {
         this.home = home;
         this.environment = environment;
         this.type = type;
-        this.load = load;
+        this.loader = loader;
     }
 
     public void start() {
@@ -88,6 +88,7 @@ public final class OutboxSweep {
         }
     }
 
+    /** Loads one page, and schedules the next run. If the page is postponed or the store fails, it is tried again. */
     private void run() {
         boolean hasMorePages = false;
         boolean repeats = true;
@@ -143,11 +144,12 @@ public final class OutboxSweep {
      */
     private synchronized void load(String key) {
         try {
-            Object object = stopped ? null : load.apply(key);
+            Object object = stopped ? null : loader.apply(key);
             if (object != null) {
                 ObjectContext loaded =
                         Objects.requireNonNull(DurableObject.of(object)).context();
-                if (loaded.isMovable()) { // No process owns it: its shared store schedules the deliveries.
+                if (loaded.isMovable()) {
+                    // No process owns the object, so a delivery starts only if the shared store grants it.
                     Delivery.opened(loaded).forEach(Delivery::resume);
                 } else {
                     delivering.add(loaded);

@@ -80,7 +80,7 @@ public final class PackRemains {
     private void scan(DirectAccess access, Snapshot snapshot) {
         Identity last = null; // The last identity in an intact block.
         boolean isInGap = true; // Whether blocks after that identity may be lost.
-        boolean isAtItemStart = false;
+        boolean isAtItemStart = false; // Whether the previous record was intact, and has ended an item.
         long at = access.findRecord(snapshot, 0);
         while (at >= 0 && at < snapshot.bytes()) {
             long offset = at;
@@ -99,7 +99,7 @@ public final class PackRemains {
             if (item.type() == Pack.BLOCK && isAtItemStart) {
                 blocks.add(
                         () -> new PackBlock(Pack.read(access, snapshot, offset).data()));
-                last = count(new PackBlock(item.data()), last, isInGap);
+                last = noteBlock(new PackBlock(item.data()), last, isInGap);
                 isInGap = false;
             }
             if (item.type() == Pack.HEAD) {
@@ -112,7 +112,7 @@ public final class PackRemains {
     }
 
     /** Counts the entries of a block, notes the gap before it if there is one, and returns its last identity. */
-    private Identity count(PackBlock block, @Nullable Identity previous, boolean endsGap) {
+    private Identity noteBlock(PackBlock block, @Nullable Identity previous, boolean endsGap) {
         Identity last = Objects.requireNonNull(block.next()).identity();
         if (endsGap) {
             addGap(previous, last);

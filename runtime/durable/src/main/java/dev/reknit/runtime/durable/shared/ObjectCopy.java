@@ -93,8 +93,8 @@ final class ObjectCopy {
 
     /**
      * Whether the store has had a state of the object, so that the object was removed, and is not just new. Each
-     * recovery sets this flag to what it has found. Later commits raise it, at the same times as they clear
-     * {@link #isPristine}.
+     * recovery sets this flag to what it has found. Later commits set it to true, and are noticed at the same times as
+     * for {@link #isPristine}.
      */
     private boolean wasSaved;
 
@@ -367,7 +367,10 @@ final class ObjectCopy {
         }
     }
 
-    /** Brings the two flags up to date with the calls of this process. A discarded image proves nothing. */
+    /**
+     * Brings the two flags up to date with the calls of this process. With a discarded image, the state may have
+     * changed, and it is unknown whether it was committed.
+     */
     private void noteOwnChanges(DurableObject former, boolean isImageIntact, boolean hasUnlogged) {
         if (former.checkpointer().isUsed() || hasUnlogged || !isImageIntact) {
             isPristine = false;
