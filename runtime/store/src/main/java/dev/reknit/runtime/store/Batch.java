@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Records that are written together, already in their on-disk format. {@link #begin} empties the batch, {@link #add}
  * fills it, and {@link #beginWriting} seals it. {@link #cut} then returns its bytes in chunks, until {@link
  * #isWritten}. The number of a record is its position in the log or snapshot. Not thread-safe.
+ *
+ * <p>While the batch is filled, the buffer's position is the end of its records. While it is written, the position and
+ * limit enclose the latest chunk.
  */
 final class Batch {
     private static final int INITIAL_BYTES = 8 << 10;
@@ -115,6 +118,7 @@ final class Batch {
         if (length > maxRecordBytes) {
             throw tooLong(length + " bytes");
         }
+        // Reserve room for the authentication tag of an encrypted record, and for the padding.
         if (buffer.remaining() < FileCipher.TAG + Long.BYTES) {
             throw new BufferOverflowException();
         }
@@ -130,6 +134,7 @@ final class Batch {
 
     private void grow(int at) {
         buffer.position(at);
+        // If the largest allowed record would have fitted, a larger buffer does not help.
         if (buffer.capacity() - at > Frame.size(maxRecordBytes + FileCipher.OVERHEAD) + Long.BYTES) {
             throw tooLong("more than " + maxRecordBytes + " bytes");
         }

@@ -16,6 +16,9 @@ final class CopyId {
 
     private static final int MAX_BYTES = 64;
 
+    /** Stands for the content of an empty file, which is damaged and must not count as an original. */
+    private static final String EMPTY_FILE = "truncated";
+
     private CopyId() {}
 
     /**
@@ -29,7 +32,7 @@ final class CopyId {
 
     /**
      * Records that the store in a folder is an original, unless it is already marked as a copy. Called before a restore
-     * replaces the store.
+     * replaces the store, so that {@link #assign} can tell afterwards whether the folder held the same journal.
      */
     static void keep(Folder folder) throws IOException {
         long journal = StoreLayout.id(folder);
@@ -72,7 +75,7 @@ final class CopyId {
             ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
             file.read(0, bytes);
             return bytes.position() == 0
-                    ? "truncated"
+                    ? EMPTY_FILE
                     : StandardCharsets.ISO_8859_1.decode(bytes.flip()).toString();
         } catch (NoSuchFileException original) {
             return "";

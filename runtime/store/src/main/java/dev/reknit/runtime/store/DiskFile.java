@@ -17,7 +17,10 @@ final class DiskFile implements DataFile {
     private final FileChannel channel;
     private final @Nullable DiskFolder folder;
 
-    /** The name under which the file was opened, until direct commits are prepared; it may then name another file. */
+    /**
+     * The name by which {@link #prepareDirectCommits} opens the file a second time. Null after its first call, because
+     * the name may later belong to another file.
+     */
     @GuardedBy("this")
     private @Nullable String name;
 

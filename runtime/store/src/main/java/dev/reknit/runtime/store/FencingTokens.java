@@ -16,10 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * normally detects an expired lease by its own clock. If its machine was paused, the store rejects its writes, provided
  * that a later holder has written.
  *
- * <p>A <em>keyed</em> lock guards one key or object. All keyed locks share one token, which bounds the memory. Holders
- * of different keys overlap in time, so the shared token fences only the holders that took their lock before this
- * process read the store. From then on no other process writes, and within this process the holders of a key are
- * sequential.
+ * <p>A <em>keyed</em> lock guards one key or object. Their number is unbounded, so there are two ways to keep their
+ * tokens:
+ *
+ * <ul>
+ *   <li>In an ordinary store, all keyed locks have one <em>common</em> token, which bounds the memory. Holders of
+ *       different keys overlap in time, so only the value that it had when this process read the journal fences a
+ *       holder. That suffices: from then on no other process writes, and within this process the holders of a key are
+ *       sequential.
+ *   <li>The store of one object of a shared store moves between processes while holders of different keys overlap. It
+ *       therefore has a token for each key, which is dropped when its record is pruned.
+ * </ul>
  *
  * <p>A token is a journal record that precedes the first record written under it, so it needs no extra fsync. Users of
  * the store do not see these records. Thread-safe.
@@ -35,32 +42,31 @@ final class FencingTokens {
 
     private final Store store;
     private final Environment environment;
+
+    /** The tokens by the name of their lease. The common token has the name {@link KeyedLockNames#ALL}. */
     private final Map<String, Token> highest = new ConcurrentHashMap<>();
 
     /** Whether the journal has been read from its beginning, as it is when durable objects are indexed. */
     private volatile boolean isJournalRead;
 
-    /** The highest token of a keyed lock that was in the journal when it was read. */
-    private volatile long keyedFloor;
+    /** The common token of the keyed locks when the journal was read; 0 if it had none. */
+    private volatile long commonTokenWhenRead;
 
-    /**
-     * Whether each key has its own token, which is kept until its record is pruned. An object of a shared store needs
-     * separate tokens, because it moves between processes while the holders of different keys overlap.
-     */
-    private final boolean byKey;
+    /** Whether each keyed lock has its own token instead of the common one. */
+    private final boolean hasTokenPerKey;
 
     /** A token, and the position of its record. */
     private record Token(long number, long position) {}
 
     FencingTokens(Store store, Environment environment) {
         this.store = store;
-        this.byKey = store instanceof InlineStore;
+        this.hasTokenPerKey = store instanceof InlineStore; // The store of one object of a shared store.
         this.environment = environment;
     }
 
-    /** Returns whether a token is that of a single key (see {@link #byKey}). Pruning drops such a token. */
-    private static boolean isOfOneKey(String name) {
-        return !name.equals(KeyedLockNames.tokenName(name));
+    /** Returns the name of a lease, or that of the common token if the lease is a keyed lock. */
+    private static String ownOrCommonName(String lease) {
+        return KeyedLockNames.tokenName(lease);
     }
 
     static boolean isToken(int type, ByteBuffer data) {
@@ -78,9 +84,10 @@ final class FencingTokens {
             }
         });
         if (isFirstFullRead) {
-            highest.forEach((name, token) ->
-                    LeaseRegistry.of(environment).goOnAbove(KeyedLockNames.tokenName(name), token.number()));
-            keyedFloor =
+            // Future leases must get higher tokens than the stored ones, which may stem from another lock store.
+            highest.forEach(
+                    (name, token) -> LeaseRegistry.of(environment).goOnAbove(ownOrCommonName(name), token.number()));
+            commonTokenWhenRead =
                     highest.getOrDefault(KeyedLockNames.ALL, new Token(0, 0)).number();
             isJournalRead = true;
         }
@@ -111,7 +118,8 @@ final class FencingTokens {
         long position;
         synchronized (this) {
             ensureJournalRead();
-            String lost = Lease.lost(this::admit);
+            // This passes each lease of the thread to recordAndGetFence, and so may append tokens.
+            String lost = Lease.lost(this::recordAndGetFence);
             if (lost != null) {
                 throw new StoreException(
                         "Nothing was written to " + store + " by a method that has lost its lock: " + lost + ".", null);
@@ -125,20 +133,23 @@ final class FencingTokens {
     }
 
     /**
-     * Appends the token of a lease if it is the highest so far. Returns the token to compare it with: a higher one
-     * shows that the lease is lost.
+     * Appends the token of a lease if it is the highest so far. Returns the <em>fence</em>: the lease is lost if its
+     * token is lower than that.
      */
-    private long admit(String name, long token) {
-        String stored = byKey ? name : KeyedLockNames.tokenName(name);
-        Token known = highest.get(stored);
+    private long recordAndGetFence(String lease, long token) {
+        String name = hasTokenPerKey ? lease : ownOrCommonName(lease);
+        Token known = highest.get(name);
         if (known == null || known.number() < token) {
-            known = write(stored, token);
+            known = write(name, token);
         }
-        if (!KeyedLockNames.isKeyed(name)) {
+        if (!KeyedLockNames.isKeyed(lease)) {
             return known.number();
         }
-        // A shared token that this process has written may be that of another key, and so does not count.
-        return Math.max(byKey ? known.number() : token, keyedFloor);
+        if (hasTokenPerKey) {
+            return Math.max(known.number(), commonTokenWhenRead);
+        }
+        // This process may have raised the common token for another key, so its current value does not count.
+        return Math.max(token, commonTokenWhenRead);
     }
 
     private Token write(String name, long number) {
@@ -147,6 +158,7 @@ final class FencingTokens {
                 number,
                 store.append(TYPE, to -> to.putLong(MAGIC).putLong(number).put(text), Durability.ASYNC));
         highest.put(name, token);
+        // As after reading the journal, future leases must exceed the token. For keyed locks, only that read counts.
         if (!KeyedLockNames.isKeyed(name)) {
             LeaseRegistry.of(environment).goOnAbove(name, number);
         }
@@ -155,15 +167,15 @@ final class FencingTokens {
 
     /**
      * Appends again the tokens whose records precede the position up to which the journal is about to be pruned, and
-     * waits until all are durable.
+     * waits until all are durable. The tokens of single keys are dropped instead.
      */
     void carry(long before) {
         long last = 0;
         synchronized (this) {
             ensureJournalRead();
             highest.entrySet()
-                    .removeIf(
-                            each -> isOfOneKey(each.getKey()) && each.getValue().position() < before);
+                    .removeIf(each ->
+                            isTokenOfOneKey(each.getKey()) && each.getValue().position() < before);
             for (Map.Entry<String, Token> each : highest.entrySet()) {
                 Token token = each.getValue();
                 if (token.position() < before) {
@@ -175,5 +187,9 @@ final class FencingTokens {
         if (last > 0) {
             store.awaitDurable(last);
         }
+    }
+
+    private static boolean isTokenOfOneKey(String name) {
+        return !name.equals(ownOrCommonName(name));
     }
 }

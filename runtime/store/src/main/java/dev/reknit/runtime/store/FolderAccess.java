@@ -29,6 +29,9 @@ final class FolderAccess implements DirectAccess {
     private static final int SNAPSHOT_READ_BYTES = 3 << 10;
     private static final int MAX_READ_AHEAD = 64 << 10;
 
+    /** A position after all records, whose offset is the size of the segment. */
+    private static final long END_OF_SEGMENT = Long.MAX_VALUE;
+
     private final Folder folder;
     private final StoreEncryption secrets;
     /** The segments, by their first positions. */
@@ -65,7 +68,7 @@ final class FolderAccess implements DirectAccess {
             // A replacement starts where its predecessor did; a new segment starts at the end of the previous one.
             added.bytesBefore = floor.getKey() == first
                     ? floor.getValue().bytesBefore
-                    : floor.getValue().bytesUpTo(Long.MAX_VALUE);
+                    : floor.getValue().bytesUpTo(END_OF_SEGMENT);
         }
         close(segments.put(first, added));
         if (offsets != null) {
@@ -89,7 +92,7 @@ final class FolderAccess implements DirectAccess {
 
     /** Deletes a segment, after closing its files. */
     void deleteSegment(long first) throws IOException {
-        addSegment(first, /* offsets= */ null); // Replacing the pool closes its cursors.
+        closeCursors(first);
         folder.delete(Segments.name(first));
         close(segments.remove(first));
     }
@@ -98,12 +101,17 @@ final class FolderAccess implements DirectAccess {
     void replaceSegment(long first, IoThread.Action action) throws IOException {
         replacing.writeLock().lock();
         try {
-            addSegment(first, null);
+            closeCursors(first);
             action.run();
             addSegment(first, SegmentScan.of(folder, first, 0, Reading.NOTHING).offsets());
         } finally {
             replacing.writeLock().unlock();
         }
+    }
+
+    /** Closes the cursors of a segment and forgets its offsets, by replacing its pool. */
+    private void closeCursors(long first) {
+        addSegment(first, /* offsets= */ null);
     }
 
     void closeSnapshot(Snapshot snapshot) {
@@ -144,7 +152,7 @@ final class FolderAccess implements DirectAccess {
     public long logBytesFrom(long position) {
         Map.Entry<Long, CursorPool> from =
                 Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
-        return segments.lastEntry().getValue().bytesUpTo(Long.MAX_VALUE)
+        return segments.lastEntry().getValue().bytesUpTo(END_OF_SEGMENT)
                 - from.getValue().bytesUpTo(position);
     }
 
@@ -191,7 +199,7 @@ final class FolderAccess implements DirectAccess {
                 }
                 source = found.getValue();
                 offsets = source.offsets();
-                cursor = cursorFor(source, offsets.ceiling(Long.MAX_VALUE));
+                cursor = cursorFor(source, offsets.ceiling(END_OF_SEGMENT));
             } finally {
                 replacing.readLock().unlock();
             }
@@ -220,7 +228,7 @@ final class FolderAccess implements DirectAccess {
                 try {
                     int unused = cursor.load(0, end, end);
                 } finally {
-                    cursor.close();
+                    cursor.close(); // This closes only the file. The cursor then reads from its buffer.
                 }
                 bufferBytesLeft -= end;
                 buffered.put(source, cursor);

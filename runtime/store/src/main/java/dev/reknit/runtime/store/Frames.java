@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over the records in one file, whose stored form {@link Frame} describes. {@link #next} advances to a record,
  * which the accessors then describe. When it returns false, {@link #rest} classifies the remaining bytes, and {@link
- * #nextIntact} can skip damage. The <i>sequence</i> of a record is its number. Not thread-safe.
+ * #nextIntact} can skip damage. The <i>sequence</i> of a record is its number, and {@link Frame#safe} that of the last
+ * record that was durable when it was written. Not thread-safe.
  */
 final class Frames {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10);
@@ -122,7 +123,8 @@ final class Frames {
 
     /** Returns whether all earlier records were durable when the current one was written. */
     boolean beginsBatch() {
-        return Frame.safe(buffer, at) == nextSequence - 2;
+        long current = nextSequence - 1;
+        return Frame.safe(buffer, at) == current - 1;
     }
 
     // ---- the bytes after the last valid record
@@ -181,7 +183,10 @@ final class Frames {
         return sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
     }
 
-    /** Returns whether there is a valid record at an offset, and loads it if so. */
+    /**
+     * Returns whether a valid record stands at an offset. If so, it is loaded, and {@link #at} and {@link #length} make
+     * it the current record.
+     */
     private boolean stands(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0 || Frame.type(buffer, header) == 0) {

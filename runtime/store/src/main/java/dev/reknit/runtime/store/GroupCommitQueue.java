@@ -25,13 +25,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A batch takes these steps:
  *
  * <ol>
- *   <li>{@link #add} fills it. That method, {@link #await} and {@link #hasten} advance its deadline.
+ *   <li>{@link #add} fills it. That method, {@link #await} and {@link #hasten} may make its deadline earlier.
  *   <li>{@link #swap} puts it <em>in flight</em>, for the writer in {@link #take}, or for a caller that claims it and
- *       then fetches it by {@link #claimed}.
+ *       then calls {@link #fetchClaimed}.
  *   <li>{@link #written} reports its fsync.
  *   <li>The writer calls {@link #finishTaken}, and a claimant {@link #finishClaimed}. A claimant that has failed calls
  *       {@link #abandonClaimed} instead, and {@link #take} then returns the batch to the writer.
  * </ol>
+ *
+ * <p>With a remote folder, records may instead leave the batch during the first step: {@link #offer} <em>stages</em>
+ * them, so that a caller can commit them in its own transaction. They keep their deadline, at which the writer commits
+ * them unless the caller has.
+ *
+ * <p>The parked writer wakes at its {@link #alarm}. No wake-up is lost, because the alarm is never later than the
+ * deadline {@link #due} unless a batch is in flight. Whoever makes the deadline earlier therefore calls {@link
+ * #wakeWriterBy}. That does nothing while a batch is in flight, so a claimant calls it again when it finishes. The
+ * writer itself checks the deadline before it parks. Two further fields only save work: {@link #urgent} ends the
+ * polling, and {@link #shortestDelay} avoids reading the clock for each record.
  */
 final class GroupCommitQueue {
     // The extremes of a delay or deadline.
@@ -69,14 +79,11 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private Batch filling;
 
-    /** The batch in flight, or the last one that was; it is reused at the next swap. */
+    /** The batch in flight, also if its claimant has abandoned it. Otherwise the spare one for the next swap. */
     @GuardedBy("lock")
-    private Batch other;
+    private Batch inFlightOrSpare;
 
-    /**
-     * The first record that the writer has not taken. The records from here up to {@link #filling} are <em>staged</em>:
-     * they were moved to {@link StagedRecords}, so that a caller can commit them in its own transaction.
-     */
+    /** The first record that has not been put in flight. The records from here up to {@link #filling} are staged. */
     @GuardedBy("lock")
     private long untaken;
 
@@ -87,7 +94,7 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private boolean needsShutdownMarker;
 
-    // When the writer takes the batch that is being filled.
+    // When the writer takes the batch that is being filled. A swap resets all of this except the alarm.
 
     private final long origin = System.nanoTime();
 
@@ -98,7 +105,7 @@ final class GroupCommitQueue {
     /** Whether {@link #due} is {@link #AT_ONCE}. The polling writer reads this flag without the lock. */
     private volatile boolean urgent;
 
-    /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
+    /** The shortest delay in the batch. A later record with an equal or longer delay cannot be due earlier. */
     @GuardedBy("lock")
     private long shortestDelay = NEVER;
 
@@ -109,7 +116,7 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private long alarm = NEVER;
 
-    // Who commits the batch in flight.
+    // Who commits the batch in flight. These fields are also used without the lock.
 
     /** Whether a batch is being committed. Whoever has set this flag may use the state of the {@link LogWriter}. */
     private volatile boolean inFlight;
@@ -117,8 +124,8 @@ final class GroupCommitQueue {
     /** The caller that has claimed the batch in flight. */
     private volatile @Nullable Thread claimant;
 
-    /** The claimed batch, until it is {@linkplain #claimed fetched}. Used only by the claimant. */
-    private @Nullable Batch claimed;
+    /** The claimed batch, until {@link #fetchClaimed} returns it once. Used only by the claimant. */
+    private @Nullable Batch unfetched;
 
     /** Why the claimant has left the batch in flight to the writer. */
     private volatile @Nullable Throwable claimFailure;
@@ -152,14 +159,14 @@ final class GroupCommitQueue {
     private long idleNanos = NEVER;
 
     GroupCommitQueue(
-            Batch one, Batch other, int maxBytes, long next, boolean needsShutdownMarker, BooleanSupplier outage) {
+            Batch first, Batch spare, int maxBytes, long next, boolean needsShutdownMarker, BooleanSupplier outage) {
         this.outage = outage;
-        this.filling = one;
-        this.other = other;
+        this.filling = first;
+        this.inFlightOrSpare = spare;
         this.maxBytes = maxBytes;
         this.needsShutdownMarker = needsShutdownMarker;
         this.untaken = next;
-        one.begin(next);
+        first.begin(next);
     }
 
     // ---- appending
@@ -168,7 +175,8 @@ final class GroupCommitQueue {
      * Adds a record, and blocks while the batch is full.
      *
      * @param awaited whether a thread waits for the record; the batch is due once all expected threads are waiting
-     * @param claimable whether this thread may commit a batch; after an awaited record, it must call {@link #claimed}
+     * @param claimable whether this thread may commit a batch; after an awaited record, it must call
+     *     {@link #fetchClaimed}
      * @return the record's number; -1 if the queue is closed
      */
     long add(int type, RecordWriter data, long delayNanos, boolean awaited, Predicate<Batch> claimable) {
@@ -287,16 +295,16 @@ final class GroupCommitQueue {
         }
         boolean isAlone = expected <= 1 && !inFlight && !closed;
         // Recycling an oversized batch allocates, and a caller must not fail once its record has been added.
-        if (isAlone && !other.isOversized() && claimable.test(filling)) {
+        if (isAlone && !inFlightOrSpare.isOversized() && claimable.test(filling)) {
             swap();
-            claimed = other;
+            unfetched = inFlightOrSpare;
             claimant = Thread.currentThread();
         } else {
             hastenBy(AT_ONCE);
         }
     }
 
-    /** Advances the writer's deadline to at most the given delay from now. A full batch is due immediately. */
+    /** Moves the writer's deadline to at most the given delay from now. A full batch is due immediately. */
     @GuardedBy("lock")
     private void hastenBy(long delayNanos) {
         if (filling.bytes() >= maxBytes) {
@@ -326,12 +334,12 @@ final class GroupCommitQueue {
 
     /** Returns the batch that this thread has just claimed, if any. The thread must commit that batch. */
     @Nullable
-    Batch claimed() {
+    Batch fetchClaimed() {
         if (claimant != Thread.currentThread()) {
             return null;
         }
-        Batch batch = claimed;
-        claimed = null;
+        Batch batch = unfetched;
+        unfetched = null;
         return batch;
     }
 
@@ -356,6 +364,7 @@ final class GroupCommitQueue {
             if (claimant == Thread.currentThread()) {
                 claimant = null;
                 claimFailure = cause;
+                // Unlike wakeWriterBy, this wakes the writer although the batch stays in flight.
                 alarm = AT_ONCE;
                 workAvailable.signal();
             }
@@ -384,7 +393,7 @@ final class GroupCommitQueue {
         try {
             while (inFlight || (!isDue() && !closed)) {
                 if (claimFailure != null) { // A claimant has left the batch in flight to the writer.
-                    return other;
+                    return inFlightOrSpare;
                 }
                 park();
             }
@@ -393,7 +402,7 @@ final class GroupCommitQueue {
                 return null;
             }
             swap();
-            return other;
+            return inFlightOrSpare;
         } finally {
             lock.unlock();
         }
@@ -403,8 +412,8 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private void swap() {
         Batch taken = filling;
-        filling = other;
-        other = taken;
+        filling = inFlightOrSpare;
+        inFlightOrSpare = taken;
         filling.begin(taken.next());
         untaken = taken.next();
         due = NEVER;
@@ -436,7 +445,7 @@ final class GroupCommitQueue {
     private void park() {
         long now = System.nanoTime() - origin;
         if (alarm <= now) {
-            alarm = inFlight ? NEVER : due;
+            alarm = inFlight ? NEVER : due; // The claimant of a batch in flight wakes the writer if necessary.
         }
         if (alarm == NEVER) {
             workAvailable.awaitUninterruptibly();

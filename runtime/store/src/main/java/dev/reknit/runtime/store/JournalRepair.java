@@ -87,12 +87,13 @@ final class JournalRepair {
     /** Repairs the journal. Unless {@code from} is 0, also extends the journal backwards to that position. */
     Repair.Journal run(long from) throws IOException {
         addMissingEnds(from);
+        // The body of the loop may add later segments, which the loop then visits too.
         for (Long first = segments.first(); first != null; first = segments.higher(first)) {
-            if (!isIntact(first)) {
+            if (!verifySegment(first)) {
                 boolean isNewest = segments.higher(first) == null;
                 // A successor from a copy may show that an older segment is intact, and only that successor missing.
                 addSuccessorFromCopies(first);
-                if (isNewest || !isIntact(first)) {
+                if (isNewest || !verifySegment(first)) {
                     rewrite(first);
                 }
             }
@@ -135,7 +136,7 @@ final class JournalRepair {
      * Returns whether a segment is undamaged, belongs to this journal, and reaches its successor or, if it is the
      * newest, the position of every snapshot. Sets {@link #last} if the segment exists.
      */
-    private boolean isIntact(long first) throws IOException {
+    private boolean verifySegment(long first) throws IOException {
         if (!present.contains(first)) {
             return false;
         }
@@ -209,6 +210,7 @@ final class JournalRepair {
         if (!present.contains(first)) {
             return false;
         }
+        // A segment is preallocated with zeros. If only zeros follow a record, it is taken as the last one.
         boolean endsInZeros = merge.add(folder.open(Segments.name(first)));
         FileHeader header = header(folder, first);
         return endsInZeros && (merge.size() > 0 || (header != null && header.id() == id));
@@ -226,6 +228,7 @@ final class JournalRepair {
     private static void addCopy(SegmentMerge merge, Folder copy, FileHeader wanted) {
         try {
             FileHeader copied = header(copy, wanted.number());
+            // Records are merged as stored, so those under another encryption key would be unreadable.
             if (copied == null || copied.key().equals(wanted.key())) {
                 merge.add(copy.open(wanted.file()));
             }
@@ -247,7 +250,7 @@ final class JournalRepair {
         long extent = typical == null ? LogSettings.DEFAULTS.segmentBytes() : typical.extent();
         if (present.contains(first)) {
             try (DataFile file = folder.open(Segments.name(first))) {
-                extent = Math.max(extent, file.size() & -Long.BYTES);
+                extent = Math.max(extent, file.size() & -Long.BYTES); // Rounds down to the alignment of records.
             }
         }
         // A file's key is derived from its id and number. So the records can be decrypted with this new header,

@@ -50,8 +50,13 @@ public final class Log implements AutoCloseable {
     private final Predicate<Batch> claimable;
 
     private final Thread thread;
+
+    /** Reads single records. It is told of each segment that is added, replaced or deleted. */
     private final FolderAccess access;
+
+    /** Records the oldest and the newest segment, so that the loss of either is detected. */
     private final JournalBounds bounds;
+
     private final @Nullable Flaw torn;
 
     /** The first positions of all segments. Pruning and erasure change the files under the lock of this object. */
@@ -78,13 +83,14 @@ public final class Log implements AutoCloseable {
         access.addSegment(segmentStarts.last(), found.segment().offsets());
         waiters = new Waiters(found.next() - 1, () -> outage() != null);
         int salt = Frame.salt(found.id());
+        // Callers fill one batch while the other is written.
         pending = new GroupCommitQueue(
                 new Batch(salt, secrets.encrypt(), maxRecordBytes(), settings.batchBytes()),
                 new Batch(salt, secrets.encrypt(), maxRecordBytes(), settings.batchBytes()),
                 settings.batchBytes(),
                 found.next(),
-                !found.closed(),
-                () -> outage() != null);
+                /* needsShutdownMarker= */ !found.closed(),
+                /* outage= */ () -> outage() != null);
         writer = new LogWriter(
                 writerFolder,
                 settings,
@@ -95,7 +101,7 @@ public final class Log implements AutoCloseable {
                 waiters,
                 bounds,
                 preparation,
-                (first, offsets) -> {
+                /* onNewSegment= */ (first, offsets) -> {
                     segmentStarts.add(first);
                     access.segmentBegun(first, offsets);
                 });
@@ -339,8 +345,9 @@ public final class Log implements AutoCloseable {
      *     usable
      */
     public synchronized void erase(RecordEraser eraser) {
-        // An empty record begins a new segment, because only segments that are no longer written can be rewritten.
-        writer.turn();
+        // Only segments that are no longer written can be rewritten. A new segment begins with the next record, so
+        // append one of the type CLOSED, which has no data.
+        writer.requestNewSegment();
         long position = pending.add(Frame.CLOSED, data -> {}, /* delayNanos= */ 0, /* awaited= */ true, claimable);
         if (position < 0) {
             throw closedOrFailed();

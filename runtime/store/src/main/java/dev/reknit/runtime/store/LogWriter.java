@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #commitClaimed}, on the thread of a caller that has claimed the batch.
  *   <li>{@link #takeOver}, on the writer thread, after such a caller has failed.
  * </ul>
+ *
+ * <p>With a remote folder, a caller may commit records in its own transaction. These records are first <em>staged</em>,
+ * which fixes their bytes and offsets. The staged bytes that are not durable yet are the <em>tail</em>.
  */
 final class LogWriter implements Runnable {
     /** The largest batch that a caller commits. Unlike the writer thread, a caller has to copy the batch. */
@@ -53,6 +56,8 @@ final class LogWriter implements Runnable {
 
     /** The records that callers may commit in their own transactions; null unless the folder is remote. */
     private final @Nullable StagedRecords staged;
+
+    // Only the thread that has the batch in flight, the writer or a claimant, changes the following plain fields.
 
     private Segment segment;
     /** Whether callers may commit batches to the current segment themselves. */
@@ -156,7 +161,7 @@ final class LogWriter implements Runnable {
 
     /** Commits the batch that the current thread has claimed, if any. The writer thread handles a failure. */
     void commitClaimed() {
-        Batch batch = pending.claimed();
+        Batch batch = pending.fetchClaimed();
         if (batch == null) {
             return;
         }
@@ -193,6 +198,7 @@ final class LogWriter implements Runnable {
 
     /** Commits the staged records, and then a batch. The batch shares their commit if it can be staged too. */
     private void commitAfter(StagedRecords earlier, Batch batch) throws IOException {
+        // The batch is empty if callers have staged all its records.
         boolean isStaged = batch.isEmpty() || (!wantsNewSegment && earlier.add(batch));
         LogTail tail = earlier.tail();
         if (tail != null) {
@@ -200,7 +206,7 @@ final class LogWriter implements Runnable {
             written = tail.position();
             force();
             pending.written(forceNanos);
-            tail.committed(() -> {});
+            tail.committed(/* ifFirst= */ () -> {});
         }
         if (!isStaged) {
             commit(batch, /* mayBeginSegment= */ true);
@@ -254,7 +260,7 @@ final class LogWriter implements Runnable {
     }
 
     /** Makes the next batch begin a new segment, so that all records that are durable now are in closed segments. */
-    void turn() {
+    void requestNewSegment() {
         wantsNewSegment = true;
     }
 

@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The store that applications open by name. It applies the {@link OnFailure} policy, and checks fencing tokens. */
+/**
+ * The store that applications open by name. It applies the {@link OnFailure} policy, checks fencing tokens, and retains
+ * the part of the journal that a backup still needs.
+ */
 final class NamedStore extends ForwardingStore {
     /** The value from which positions are assigned to records that are not saved. It is above every real position. */
     private static final long UNSAVED = 1L << 62;
@@ -104,6 +107,7 @@ final class NamedStore extends ForwardingStore {
     @Override
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         StoreFailedException failure = store.failure();
+        // A snapshot must not cover records that a failed store has never made durable.
         if (failure != null && position > store.durable()) {
             throw new StoreFailedException("" + failure.getMessage(), failure);
         }
@@ -112,13 +116,14 @@ final class NamedStore extends ForwardingStore {
 
     @Override
     public void prune(long before) {
-        tokens.carry(before);
+        tokens.carry(before); // The fencing tokens must outlast their records.
         store.prune(Math.min(before, keptFrom));
         if (store.directAccess() instanceof FolderAccess access && store.files() instanceof DiskFolder folder) {
             recordStart(folder, access.segmentOf(before));
         }
     }
 
+    /** Notes the oldest segment that recovery needs, if older ones are retained. */
     private void recordStart(Folder folder, long segment) {
         if (segment > store.first() && segment != recoveryStart) {
             try {
@@ -142,6 +147,7 @@ final class NamedStore extends ForwardingStore {
 
     @Override
     public void erase(RecordEraser eraser) {
+        // The eraser does not see the fencing tokens; null keeps a record.
         store.erase((position, type, data) ->
                 FencingTokens.isToken(type, data) ? null : eraser.remains(position, type, data));
     }

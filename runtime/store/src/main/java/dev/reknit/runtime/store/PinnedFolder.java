@@ -93,13 +93,14 @@ final class PinnedFolder extends ReadFolder {
             }
         }
         if (hasNewSegment) {
-            newest = 0;
+            newest = 0; // Makes findEnd start over.
         }
     }
 
     /**
-     * Opens the data files that are not open yet. An erasure removes its tombstone last, so if the tombstone is gone,
-     * the older segments are already erased.
+     * Opens the data files that are not open yet. An erasure removes the records of a deleted object, and last the
+     * tombstone that marks it as deleted. So if a newer file lacks the tombstone, the older files that are opened after
+     * it lack the records too, and the object cannot reappear.
      */
     private void openNewestFirst(List<String> listed) throws IOException {
         for (int i = listed.size() - 1; i >= 0; i--) {

@@ -19,13 +19,15 @@ final class Reencryption extends InputStream {
     private final Frames frames;
     private final FileCipher former;
     private final FileCipher current;
+
+    /** The length of the stream. */
     private final long end;
 
     /** The unread part of the header or of a record. */
     private ByteBuffer next;
 
     /** The offset of that part; zeros precede it. */
-    private long nextOffset;
+    private long partOffset;
 
     private long offset;
 
@@ -33,7 +35,9 @@ final class Reencryption extends InputStream {
         FileHeader changed = secrets.withCurrentKey(header);
         this.header = header;
         this.end = end;
-        frames = new Frames(file, end, header.id(), header.kind() == FileHeader.Kind.SEGMENT ? header.number() : 1);
+        // A segment is named after its first record, and the records of a snapshot are numbered from 1.
+        long firstRecord = header.kind() == FileHeader.Kind.SEGMENT ? header.number() : 1;
+        frames = new Frames(file, end, header.id(), firstRecord);
         former = Objects.requireNonNull(secrets.cipher(header));
         current = Objects.requireNonNull(secrets.cipher(changed));
         next = changed.bytes();
@@ -50,11 +54,11 @@ final class Reencryption extends InputStream {
         if (offset == end) {
             return -1;
         }
-        if (!next.hasRemaining() && offset >= nextOffset) {
+        if (!next.hasRemaining() && offset >= partOffset) {
             advance();
         }
-        int count = (int) Math.min(length, offset < nextOffset ? nextOffset - offset : next.remaining());
-        if (offset < nextOffset) {
+        int count = (int) Math.min(length, offset < partOffset ? partOffset - offset : next.remaining());
+        if (offset < partOffset) {
             Arrays.fill(into, from, from + count, (byte) 0);
         } else {
             next.get(into, from, count);
@@ -65,12 +69,12 @@ final class Reencryption extends InputStream {
 
     private void advance() throws IOException {
         if (!frames.nextIntact(Long.MAX_VALUE)) {
-            nextOffset = end;
+            partOffset = end;
             return;
         }
         ByteBuffer stored = frames.stored();
         int length = stored.remaining() - Frame.HEADER;
-        nextOffset = frames.nextOffset() - Frame.size(length);
+        partOffset = frames.nextOffset() - Frame.size(length); // The cursor is already behind the record.
         next = ByteBuffer.allocate(Frame.size(length)).put(stored).clear();
         int form = Frame.form(next, 0);
         if ((form & Frame.ENCRYPTED) != 0) {
@@ -83,6 +87,6 @@ final class Reencryption extends InputStream {
             }
             current.encryptWithItsNonce(next);
         }
-        next.clear().limit((int) Math.min(next.capacity(), end - nextOffset));
+        next.clear().limit((int) Math.min(next.capacity(), end - partOffset)); // The padding may exceed the end.
     }
 }

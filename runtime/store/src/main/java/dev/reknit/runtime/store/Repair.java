@@ -100,6 +100,8 @@ public final class Repair {
         return header == null ? 0 : header.id();
     }
 
+    // ---- repairing snapshots
+
     /**
      * Returns whether a copy has an intact snapshot with the given name. Returns false if the store has a different
      * snapshot under that name.
@@ -202,7 +204,8 @@ public final class Repair {
 
     private void repairLog(Verification found) throws IOException {
         RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
-        // Set aside the segments after the damage, the newest first.
+        // behind() has the segments after the damage, which are set aside newest first. useless() has the segments to
+        // which the chosen action then applies.
         for (int i = step.behind().size() - 1; i >= 0; i--) {
             setAside(step.behind().get(i).name());
         }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segment that is currently written to. Used by the thread that commits, and by {@link StagedRecords} under
  * its lock.
+ *
+ * <p>Records are usually appended by {@link #write(ByteBuffer)}. Staged records take two steps instead: {@link
+ * #reserve} assigns their offsets, and {@link #write(LogTail)} writes them.
  */
 final class Segment implements AutoCloseable {
     private final String name;
@@ -70,7 +73,11 @@ final class Segment implements AutoCloseable {
         end += length;
     }
 
-    /** Repeats the write of a batch that fits in this segment. Returns false if that write was never begun. */
+    /**
+     * Repeats the write of a batch that fits in this segment, after a caller has abandoned its commit. The first write
+     * has already noted the offsets, and callers write only unencrypted segments. Returns false if that write was never
+     * begun.
+     */
     boolean rewrite(Batch batch) throws IOException {
         if (lastPosition != batch.first()) {
             return false;
@@ -82,8 +89,8 @@ final class Segment implements AutoCloseable {
     }
 
     /**
-     * As {@link DataFile#prepareDirectCommits}. Only the writer thread encrypts, since that may block, and cannot be
-     * repeated if a caller abandons it.
+     * Returns whether callers may commit to this segment on their own threads. They may not if it is encrypted, since
+     * encryption may block, and cannot be repeated if a caller abandons it.
      */
     boolean prepareDirectCommits() {
         return cipher == null && file.prepareDirectCommits();
@@ -102,6 +109,7 @@ final class Segment implements AutoCloseable {
         file.write(reserved.offset(), ByteBuffer.wrap(reserved.bytes()));
     }
 
+    /** Fsyncs the file. May run {@code ending} shortly before it returns; see {@link DataFile#force(Runnable)}. */
     void force(Runnable ending) throws IOException {
         file.force(ending);
     }

@@ -50,6 +50,7 @@ final class SegmentMerge implements AutoCloseable {
             long position = frames.nextSequence() - 1;
             int bytes = Frame.size(frames.stored().remaining() - Frame.HEADER);
             Located known = records.get(position);
+            // The place of a record is its distance from the last record that was durable when it was written.
             provenDurable = Math.max(provenDurable, position - frames.place());
             if ((known == null || known.isLost) && isAuthentic(frames, contents)) {
                 records.put(position, new Located(file, (int) frames.nextOffset() - bytes, bytes, frames.isLost()));
@@ -60,6 +61,7 @@ final class SegmentMerge implements AutoCloseable {
         return extendsBeyondRecords && frames.endsInZeros();
     }
 
+    /** Returns false if decrypting the record shows that it was altered. A {@code CLOSED} mark is not encrypted. */
     private boolean isAuthentic(Frames frames, Contents contents) {
         try {
             if (secrets.encrypt() && frames.type() != Frame.CLOSED) {

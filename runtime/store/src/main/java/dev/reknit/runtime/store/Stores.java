@@ -209,7 +209,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         Optional<SharedStore> known = shared.get(name);
         if (known == null) {
             Map<String, StoreProvider> providers = providers(loader);
-            StoreSettings settings = settingsToOpen(name, providers, loader);
+            StoreSettings settings = beginOpening(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).share(settings));
             known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
             known.ifPresent(each -> addHook());
@@ -230,7 +230,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         Optional<ReplicatedStore> known = replicated.get(name);
         if (known == null) {
             Map<String, StoreProvider> providers = providers(loader);
-            StoreSettings settings = settingsToOpen(name, providers, loader);
+            StoreSettings settings = beginOpening(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).replicate(settings));
             known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
             if (known.isPresent() && joinsTransactions(name)) {
@@ -286,7 +286,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** Selects the provider, validates the settings, and lets the decorators prepare the opening. */
     private Opening prepareOpening(String name, @Nullable ClassLoader loader) {
         Map<String, StoreProvider> providers = providers(loader);
-        StoreSettings settings = settingsToOpen(name, providers, loader);
+        StoreSettings settings = beginOpening(name, providers, loader);
         StoreProvider provider = provider(providers, settings);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         if (settings.text(TYPE, "").isEmpty() && !settings.text("url", "").isEmpty()) {
@@ -319,7 +319,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /** Checks that a name may be opened, notes whether it joins transactions, and returns its settings. */
-    private StoreSettings settingsToOpen(
+    private StoreSettings beginOpening(
             String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
         if (toBindAgain.contains(name)) {
             throw new IllegalStateException("Store " + name + " was bound by the application and closed by "
@@ -432,7 +432,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         redirection = folders;
     }
 
-    /** Returns the configuration for a store, which has only a folder if the store is redirected. */
+    /** Marks the name as used, and returns its configuration, which has only a folder if the store is redirected. */
     private Configuration configuration(String name, @Nullable ClassLoader loader) {
         unusedSettings.used(name, loader);
         Configuration configured = environment.configuration();
@@ -632,7 +632,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private void addHook() {
         assert Thread.holdsLock(this);
         if (environment == Environment.system() && hook == null) {
-            SystemTime.resume();
+            SystemTime.resume(); // A shutdown may have paused it, and the runtime is in use again.
             hook = ExitHook.add("reknit-end", this::end);
         }
     }

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * and file names that another copy of the store may have used for other data. So each of them begins a branch with a
  * random id. Two copies have the same records up to the position at which their histories part. Immutable.
  *
+ * <p>A branch <em>replaces</em> its ancestors, and the other histories that its operation has found in copies of the
+ * store. Together they are its {@link #predecessors}. It <em>supersedes</em> a predecessor if it is <em>promoted</em>,
+ * that is, if it comes from a restore or takeover instead of a mere copy.
+ *
  * <p>A store without branches has the id 0. A copy that was made without Reknit, such as a volume snapshot, keeps the
  * id of its original; only a comparison of their records can distinguish the two.
  *
@@ -112,7 +116,7 @@ public record History(List<Branch> branches) {
                 parent,
                 position,
                 asOf,
-                afterBeginning(),
+                nextBeginning(),
                 cause,
                 /* lacksErased= */ false,
                 tail(List.copyOf(replaced), MAX_REPLACED)));
@@ -146,7 +150,7 @@ public record History(List<Branch> branches) {
 
     /** Returns this history with the present as its beginning. It must have a branch. */
     public History beginningNow() {
-        return withLast(afterBeginning(), last().lacksErased);
+        return withLast(nextBeginning(), last().lacksErased);
     }
 
     /** Returns this history with a last branch that {@linkplain Branch#lacksErased lacks erased records}. */
@@ -162,8 +166,8 @@ public record History(List<Branch> branches) {
         return new History(List.copyOf(all));
     }
 
-    /** Returns the present, unless the clock is behind the one that dated this history. */
-    private Instant afterBeginning() {
+    /** Returns the present, or the moment after this history began if the clock is behind the one that dated it. */
+    private Instant nextBeginning() {
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         return now.isAfter(began()) ? now : began().plusMillis(1);
     }

@@ -221,6 +221,8 @@ public final class StagedFolder implements Folder {
         }
         store.sync();
         deleteStaged(store);
+        // The bounds name the oldest and newest segment, which may have changed. They are stated anew once STEPS, which
+        // looks like a segment, is gone.
         StoreLayout.deleteBounds(store);
         store.delete(STEPS);
         store.sync();
