@@ -46,10 +46,14 @@ public interface WorkflowRun {
     void cancel();
 
     /**
-     * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message. If the failure of a child
-     * has ended the body, that child repeats its failed step, and so do the failed children not yet awaited. If that
-     * child was compensated or no longer exists, or the body has called a step since it got the child's exception, the
-     * body is only replayed. It logs {@code WORKFLOW_CHILD_NOT_RETRIED} unless it now catches the exception.
+     * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message.
+     *
+     * <p>If the failure of a child has ended the body, that child repeats its failed step, and so do the failed
+     * children not yet awaited.
+     *
+     * <p>The child is not resumed if it was compensated or no longer exists, or if the body has called a step since it
+     * got the child's exception. The body is then only replayed, and logs {@code WORKFLOW_CHILD_NOT_RETRIED} unless it
+     * now catches the exception.
      *
      * @throws IllegalStateException unless the run is waiting, is blocked, or has failed without compensating a step;
      *     and if it needs {@link #forceRetry}

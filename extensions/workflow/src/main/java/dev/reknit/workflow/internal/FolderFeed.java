@@ -28,7 +28,7 @@ final class FolderFeed implements RunStore.Feed {
         this.store = store;
         claim = new Claim(run.id(), run.epoch());
         shard = store.shard(run.key());
-        id = FolderRunStore.id(run.name(), run.key());
+        id = FolderRunStore.mapKey(run.name(), run.key());
     }
 
     /** Adds a new message to the feed of a run, if that has listed the earlier ones. */

@@ -17,34 +17,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of a folder store, each in the shard of its run. Under the shard's lock, inserting a message checks for
  * a waiting run, and releasing a run checks for a message, so no wake-up is lost. A {@link Letter} is the stored form
- * of a message.
+ * of a message, and is <em>early</em> while its key has no run.
  */
 record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
     @Override
     public Delivery send(Message message) {
         RunShard shard = store.shard(message.key());
-        String id = FolderRunStore.id(message.name(), message.key());
+        String id = FolderRunStore.mapKey(message.name(), message.key());
         StoredRun run = store.find(message.name(), message.key());
         boolean inTransaction = CallingThread.inOwnTransaction();
-        // The lambda tests for a duplicate. The messages of a run that this transaction replaces do not count. Unlike
-        // readHere, read does not keep the shard locked until the caller's transaction commits.
+        // The messages of a run that this transaction replaces are not duplicates.
         boolean isNew = store.staging.send(
                 shard.number,
                 Letter.of(message),
-                () -> !store.staging.replaces(id)
-                        && (inTransaction
-                                ? store.read(shard, locked -> locked.hasLetter(message))
-                                : FolderRunStore.readHere(shard, locked -> locked.hasLetter(message))));
+                /* exists= */ () -> !store.staging.replaces(id) && isStored(message, shard, inTransaction));
         if (!isNew) {
             return Delivery.DUPLICATE;
         }
         return run != null && run.state().hasEnded() ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
     }
 
+    /** An application's transaction may last long, and {@code readHere} would keep the shard locked until its end. */
+    private boolean isStored(Message message, RunShard shard, boolean inTransaction) {
+        return inTransaction
+                ? store.read(shard, locked -> locked.hasLetter(message))
+                : FolderRunStore.readHere(shard, locked -> locked.hasLetter(message));
+    }
+
     /** Adds a message that {@link Staging} has buffered, and wakes its run if that waits for it. */
     void insert(Letter letter) {
         RunShard shard = store.shard(letter.key());
-        String id = FolderRunStore.id(letter.name(), letter.key());
+        String id = FolderRunStore.mapKey(letter.name(), letter.key());
         shard.addLetter(id, letter);
         StoredRun run = shard.get(id);
         if (run != null) {
@@ -60,7 +63,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         return store.read(
                         store.shard(run.key()),
                         shard -> Optional.ofNullable(shard.firstLetter(
-                                FolderRunStore.id(run.name(), run.key()),
+                                FolderRunStore.mapKey(run.name(), run.key()),
                                 each -> each.topic().equals(topic)
                                         && each.sent() <= sentBy
                                         && !received.contains(each.id()))))
@@ -75,7 +78,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
 
     @Override
     public List<Message> list(String name, String key) {
-        return store.read(store.shard(key), shard -> shard.messages(FolderRunStore.id(name, key)));
+        return store.read(store.shard(key), shard -> shard.messages(FolderRunStore.mapKey(name, key)));
     }
 
     @Override
@@ -108,7 +111,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
     private static List<Message> remove(RunShard shard, List<Letter> expired) {
         List<Message> removed = new ArrayList<>();
         for (Letter each : expired) {
-            String id = FolderRunStore.id(each.name(), each.key());
+            String id = FolderRunStore.mapKey(each.name(), each.key());
             if (shard.get(id) == null) {
                 shard.removeLetter(id, each.id());
                 removed.add(each.withoutPayload());

@@ -53,7 +53,7 @@ final class FolderIndex implements RunStore.Index {
     public @Nullable Row find(String name, String key) {
         return store.read(
                         store.shard(key),
-                        shard -> Optional.ofNullable(shard.get(FolderRunStore.id(name, key)))
+                        shard -> Optional.ofNullable(shard.get(FolderRunStore.mapKey(name, key)))
                                 .map(run -> row(shard, run)))
                 .orElse(null);
     }

@@ -29,7 +29,7 @@ final class FolderRunSink implements RunStore.Sink {
         List<RunShard.Entry> entries = history.stream().map(RunShard.Entry::of).toList();
         add(shard, () -> {
             entries.forEach(each -> shard.append(run.id(), each));
-            shard.put(FolderRunStore.id(run.name(), run.key()), run, /* owner= */ null);
+            shard.put(FolderRunStore.mapKey(run.name(), run.key()), run, /* owner= */ null);
         });
     }
 
@@ -37,7 +37,7 @@ final class FolderRunSink implements RunStore.Sink {
     public void add(RunStore.Message message) {
         RunShard shard = runs().shard(message.key());
         RunShard.Letter letter = RunShard.Letter.of(message);
-        String id = FolderRunStore.id(message.name(), message.key());
+        String id = FolderRunStore.mapKey(message.name(), message.key());
         add(shard, () -> shard.addLetter(id, letter));
     }
 

@@ -38,9 +38,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds runs in a few durable objects, the shards, of a store that one process owns. New runs and messages reach their
- * shard through {@link Staging}. In-memory queues record when each run is due. They may have stale entries, so each
- * entry is checked under the lock of its shard.
+ * Holds runs in a few durable objects, the shards, of a store that one process owns. In-memory queues record when each
+ * run is due. They may have stale entries, so each entry is checked under the lock of its shard.
+ *
+ * <p>A transaction keeps each shard that it touches locked until its commit. So that an application's transaction
+ * delays no other run, its new runs and messages wait in {@link Staging}, which calls {@code insert} just before the
+ * commit.
  *
  * <p>The hash of a run's key selects the shard that has its row, records and messages. A run passes through these
  * steps:
@@ -86,9 +89,13 @@ public final class FolderRunStore implements RunStore {
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
 
+    /** For each execution that reads messages, the feed to which {@link FolderInbox} reports the new ones. */
     final Map<FolderFeed.Claim, FolderFeed> feeds = new ConcurrentHashMap<>();
 
-    /** The prefix that a claim adds to the reason of a run, by workflow version; see {@link #markClaims}. */
+    /**
+     * By workflow version, a <em>mark</em> that lists the patches in the code of this process. A claim puts it before
+     * the run's reason, from which later owners learn which code may have begun a step.
+     */
     private final Map<String, String> patchMarks = new ConcurrentHashMap<>();
 
     /** How far a test has moved {@link #now} ahead of the clock; set by {@link #putAhead}. */
@@ -138,20 +145,23 @@ public final class FolderRunStore implements RunStore {
 
     // ---- Access to the shards
 
-    /** Returns the key of a run in the maps of its shard, which is unrelated to {@link StoredRun#id}. */
-    static String id(String name, String key) {
+    /** Returns the key of a run in the maps of its shard. Successive runs with the same name and key share it. */
+    static String mapKey(String name, String key) {
         return name.length() + ":" + name + key;
     }
 
-    private static String id(StoredRun run) {
-        return id(run.name(), run.key());
+    private static String mapKey(StoredRun run) {
+        return mapKey(run.name(), run.key());
     }
 
     RunShard shard(String key) {
         return shards.get(Math.floorMod(key.hashCode(), SHARDS));
     }
 
-    /** Changes a shard atomically. Staged writes come first, so that shards are locked in ascending order. */
+    /**
+     * Changes a shard atomically. Shards must be locked in ascending order, so this first inserts the runs and messages
+     * that the transaction has staged for this shard and the lower ones.
+     */
     <T> T change(RunShard shard, Function<RunShard, T> work) {
         staging.insertUpTo(shard.number);
         AtomicReference<T> result = new AtomicReference<>();
@@ -229,7 +239,7 @@ public final class FolderRunStore implements RunStore {
 
     /** Stores a row: as owned by this session, or else without an owner and queued. */
     private StoredRun put(RunShard shard, StoredRun run, boolean owned) {
-        shard.put(id(run), run, owned ? session : null);
+        shard.put(mapKey(run), run, owned ? session : null);
         if (!owned) {
             enqueue(run);
         }
@@ -291,7 +301,7 @@ public final class FolderRunStore implements RunStore {
 
     /** Rereads a run; null if it was deleted, or another run has taken its key. */
     private static @Nullable StoredRun reread(RunShard shard, StoredRun run) {
-        StoredRun current = shard.get(id(run));
+        StoredRun current = shard.get(mapKey(run));
         return current != null && current.id().equals(run.id()) ? current : null;
     }
 
@@ -329,13 +339,14 @@ public final class FolderRunStore implements RunStore {
     private StoredRun stage(StagingSlot.Start start) {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
-        String id = id(run);
-        // Unlike readHere, find does not keep the shard locked until the caller's transaction commits.
+        String mapKey = mapKey(run);
+        // The application's transaction may last long, so find reads without keeping the shard locked. Otherwise the
+        // staging commits at once, and readHere saves the switch to another thread.
         Supplier<@Nullable StoredRun> existing = CallingThread.inOwnTransaction()
                 ? () -> find(run.name(), run.key())
-                : () -> readHere(shard, locked -> Optional.ofNullable(locked.get(id)))
+                : () -> readHere(shard, locked -> Optional.ofNullable(locked.get(mapKey)))
                         .orElse(null);
-        StoredRun found = staging.start(id, shard.number, start, existing);
+        StoredRun found = staging.start(mapKey, shard.number, start, existing);
         if (found.cancelled()
                 && !found.state().hasEnded()
                 && InstanceLock.of(shard).isHeldByCurrentThread()) {
@@ -350,16 +361,17 @@ public final class FolderRunStore implements RunStore {
         RunShard shard = shard(run.key());
         StoredRun replaced = start.replaced();
         if (replaced != null) {
-            List<Message> lost = replaced.due() <= now() ? shard.unread(id(run), replaced.id()) : List.of();
-            if (remove(shard, replaced, Long.MAX_VALUE)) {
+            // An ended run is due once it has expired. Its unread messages are then reported, as a purge would do.
+            List<Message> lost = replaced.due() <= now() ? shard.unread(mapKey(run), replaced.id()) : List.of();
+            if (remove(shard, replaced, /* dueBy= */ Long.MAX_VALUE)) {
                 CallingThread.afterTransaction(() -> UnreadMessages.reportExpired(lost, environment));
-            } else if (shard.get(id(run)) != null) {
+            } else if (shard.get(mapKey(run)) != null) {
                 throw new RefusedCallException("The run " + run.key() + " of " + run.name()
                         + " was retried while another one was started with its key. Repeat the call");
             }
         }
         shard.append(run.id(), start.entry());
-        put(shard, run, run.state() == RunState.RUNNING);
+        put(shard, run, /* owned= */ run.state() == RunState.RUNNING);
     }
 
     @Override
@@ -396,9 +408,10 @@ public final class FolderRunStore implements RunStore {
             if (last != null) {
                 shard.append(run.id(), RunShard.Entry.of(last));
             }
-            // A cancellation or message that arrived while the run had an owner has not made it due, so do that now.
+            // A cancellation or message that arrived while the run had an owner has not made it due, so do that now. If
+            // the run waits for a message, its reason names the topic.
             boolean wakes = state == RunState.WAITING
-                    && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
+                    && (current.cancelled() || shard.hasUnreceived(mapKey(run), run.id(), reason));
             long next = wakes ? now() : due;
             return put(
                     shard, changed(current, state, next, current.epoch(), /* claims= */ 0, reason), /* owned= */ false);
@@ -420,6 +433,7 @@ public final class FolderRunStore implements RunStore {
         change(shard(run.key()), shard -> {
             StoredRun current = requireOwned(shard, run);
             shard.truncate(run.id(), records);
+            // Of each obsolete message (stored as a "letter"), only the id remains, to reject duplicates.
             retired.forEach(each -> shard.retireLetter(run, each, now));
             return put(shard, current.withVersion(version), /* owned= */ true);
         });
@@ -448,7 +462,7 @@ public final class FolderRunStore implements RunStore {
 
     /**
      * Returns the queue entries that have been due the longest, in the locking order of their shards. At most one is a
-     * suspect, and none unless {@code oneSuspect} is set.
+     * <em>suspect</em>, a run that may be crashing its processes, and none unless {@code oneSuspect} is set.
      */
     private List<StoredRun> candidates(Set<String> workflows, int limit, boolean oneSuspect) {
         List<StoredRun> oldest = workflows.stream()
@@ -480,7 +494,7 @@ public final class FolderRunStore implements RunStore {
     public @Nullable StoredRun claim(String name, String key) {
         return paused
                 ? null
-                : change(shard(key), shard -> tryClaim(shard, shard.get(id(name, key))))
+                : change(shard(key), shard -> tryClaim(shard, shard.get(mapKey(name, key))))
                         .orElse(null);
     }
 
@@ -494,7 +508,8 @@ public final class FolderRunStore implements RunStore {
             return Optional.empty();
         }
         RunState state = run.state() == RunState.WAITING ? RunState.RUNNING : run.state();
-        String reason = patchMarks.getOrDefault(run.workflow(), "") + run.reason();
+        String patchMark = patchMarks.getOrDefault(run.workflow(), "");
+        String reason = patchMark + run.reason();
         return Optional.of(put(
                 shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, reason), /* owned= */ true));
     }
@@ -513,17 +528,17 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
-        StagingSlot.Start staged = staging.find(id(name, key));
+        StagingSlot.Start staged = staging.find(mapKey(name, key));
         if (staged != null) {
             return staged.run();
         }
-        return read(shard(key), shard -> Optional.ofNullable(shard.get(id(name, key))))
+        return read(shard(key), shard -> Optional.ofNullable(shard.get(mapKey(name, key))))
                 .orElse(null);
     }
 
     @Override
     public @Nullable StoredRecord start(StoredRun run) {
-        StagingSlot.Start staged = staging.find(id(run));
+        StagingSlot.Start staged = staging.find(mapKey(run));
         return staged != null
                 ? staged.entry().toRecord()
                 : read(shard(run.key()), shard -> Optional.ofNullable(shard.start(run)))
@@ -609,7 +624,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean delete(StoredRun run) {
-        return change(shard(run.key()), shard -> remove(shard, run, Long.MAX_VALUE));
+        return change(shard(run.key()), shard -> remove(shard, run, /* dueBy= */ Long.MAX_VALUE));
     }
 
     /** Removes a run if it has ended and is due no later than {@code dueBy}. Returns whether it did. */
@@ -618,7 +633,7 @@ public final class FolderRunStore implements RunStore {
         if (run == null || !run.state().hasEnded() || run.due() > dueBy) {
             return false;
         }
-        shard.remove(id(run), run.id());
+        shard.remove(mapKey(run), run.id());
         return true;
     }
 
@@ -640,7 +655,7 @@ public final class FolderRunStore implements RunStore {
     private static int removeExpired(RunShard shard, List<StoredRun> runs, List<Message> lost) {
         int removed = 0;
         for (StoredRun each : runs) {
-            List<Message> unread = shard.unread(id(each), each.id());
+            List<Message> unread = shard.unread(mapKey(each), each.id());
             if (remove(shard, each, each.due())) {
                 removed++;
                 lost.addAll(unread);

@@ -122,6 +122,7 @@ public final class Operations implements WorkflowsMXBean {
             apply(action, run);
             return true;
         } catch (IllegalStateException notAllowed) {
+            // The result only counts the skipped runs, so report each one whose retry must be forced.
             String risk = action == Action.RETRY ? riskOfRetry(run) : "";
             if (!risk.isEmpty()) {
                 Environment.current().publish(WorkflowCode.WORKFLOW_RETRY_SKIPPED.with(run.name(), run.key(), risk));
@@ -176,7 +177,7 @@ public final class Operations implements WorkflowsMXBean {
                         + ", which a retry does not reverse";
     }
 
-    /** Returns the text of the value that a run has last published; null if there is none. */
+    /** Returns the text of the value that a run has last published, in a {@code PATCH} record; or null. */
     public static @Nullable String published(Report report) {
         return report.records().stream()
                 .filter(each -> each.entry().kind().equals(Kind.PATCH.name())
@@ -203,6 +204,7 @@ public final class Operations implements WorkflowsMXBean {
                         .isEmpty();
     }
 
+    /** Converts the view of a record back, with only the parts that {@link #stepsAfterBlockingStep} needs. */
     private static StoredRecord withoutPayload(Entry entry) {
         return new StoredRecord(
                 0, entry.position(), Kind.valueOf(entry.kind()), entry.name(), entry.time(), 0, "", new byte[0]);
@@ -241,6 +243,7 @@ public final class Operations implements WorkflowsMXBean {
             case FAILED -> RetryRules.recordsBeforeFailure(resumableHistory(run));
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         };
+        // The next execution needs the confirmation only to resume a failed child.
         boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
         resetOrRefuse(
                 run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * StoredRun#id}.
  *
  * <p>A <em>letter</em> is a stored message. It stays after the run has received it; only the run's records show which
- * letters are unread. A letter is <em>early</em> while its key has no run.
+ * letters are unread. A letter is <em>early</em> while its key has no run. When a run continues with a fresh history,
+ * its received letters are <em>retired</em>: only their ids stay, under the workflow's name with a suffix.
  */
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
 final class RunShard implements StoreChoice {
@@ -113,9 +114,9 @@ final class RunShard implements StoreChoice {
 
     /**
      * Makes changes that commit together, with the surrounding transaction if there is one. The work does not get the
-     * shard as an argument, because passing it to unwoven code would copy all of its runs. It
-     * returns no result, because a timer would then check that result for later changes, although runs and records are
-     * immutable.
+     * shard as an argument, because passing it to unwoven code would copy all of its runs. It returns no result,
+     * because an object that a durable object hands out is periodically checked for changes, which immutable runs and
+     * records do not need.
      */
     @Atomic
     void change(Runnable work) {
@@ -165,8 +166,8 @@ final class RunShard implements StoreChoice {
 
     /** Returns whether a message with the same id is stored, or was {@linkplain #retireLetter retired}. */
     boolean hasLetter(RunStore.Message message) {
-        String retired = FolderRunStore.id(message.name() + RunStore.Message.RETIRED, message.key());
-        return letters.getOrDefault(FolderRunStore.id(message.name(), message.key()), Map.of())
+        String retired = FolderRunStore.mapKey(message.name() + RunStore.Message.RETIRED, message.key());
+        return letters.getOrDefault(FolderRunStore.mapKey(message.name(), message.key()), Map.of())
                         .containsKey(message.id())
                 || letters.getOrDefault(retired, Map.of()).containsKey(message.id());
     }
@@ -238,9 +239,9 @@ final class RunShard implements StoreChoice {
     /** Replaces a message by an empty one with its id, which rejects duplicates for the run's retention time. */
     void retireLetter(StoredRun run, UUID letter, long now) {
         String name = run.name() + RunStore.Message.RETIRED;
-        removeLetter(FolderRunStore.id(run.name(), run.key()), letter);
+        removeLetter(FolderRunStore.mapKey(run.name(), run.key()), letter);
         addLetter(
-                FolderRunStore.id(name, run.key()),
+                FolderRunStore.mapKey(name, run.key()),
                 new Letter(letter, name, run.key(), RunStore.Message.INTERNAL, now, now + run.keep(), ""));
     }
 
@@ -276,7 +277,7 @@ final class RunShard implements StoreChoice {
     void remove(String id, UUID run) {
         StoredRun removed = runs.remove(id);
         if (removed != null) {
-            letters.remove(FolderRunStore.id(removed.name() + RunStore.Message.RETIRED, removed.key()));
+            letters.remove(FolderRunStore.mapKey(removed.name() + RunStore.Message.RETIRED, removed.key()));
         }
         records.remove(run);
         letters.remove(id);

@@ -39,12 +39,13 @@ final class UnfinishedRuns {
 
     private UnfinishedRuns() {}
 
+    /** Throws if a run would not resume. Otherwise returns, for each patch, the runs that take its old branch. */
     static Map<String, List<String>> replay(Path store, @Nullable KeyProvider keys) throws IOException {
         UnfinishedRuns runs = new UnfinishedRuns();
         CheckReport report = new CheckReport(List.of());
         try (Folder files = RecoveryCheck.pin(store)) {
             new RecoveryCheck(List.of(RunShard.class), any -> null, Stores.DEFAULT, report)
-                    .read(files, keys, shard -> runs.replay((RunShard) shard));
+                    .read(files, keys, shard -> runs.replayShard((RunShard) shard));
         }
         if (report.hasRejected()) {
             throw new StoreException(
@@ -57,17 +58,17 @@ final class UnfinishedRuns {
         return runs.oldBranches;
     }
 
-    private void replay(RunShard shard) {
+    private void replayShard(RunShard shard) {
         List<StoredRun> all = new ArrayList<>();
         shard.forEach(all::add); // A body must not run within a method of the shard, which is a checkpointed call.
         for (StoredRun each : all) {
             if (!each.state().hasEnded()) {
-                replay(each, shard.history(each));
+                replayRun(each, shard.history(each));
             }
         }
     }
 
-    private void replay(StoredRun run, List<StoredRecord> history) {
+    private void replayRun(StoredRun run, List<StoredRecord> history) {
         Served served = Engines.served()
                 .filter(each -> each.operation.versionedName().equals(run.workflow()))
                 .findAny()
@@ -97,7 +98,7 @@ final class UnfinishedRuns {
         return step != 0 && block != null && block.position() == step;
     }
 
-    /** Compares the classes of the exceptions, because the reason that release cbcd321e stored names no child. */
+    /** Compares the classes of the exceptions, because an earlier release (commit cbcd321e) named no child. */
     private static boolean isBlockedByChild(Halt stop, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         Throwable cause = stop.getCause();
@@ -107,7 +108,10 @@ final class UnfinishedRuns {
                 && block.error().equals(cause.getClass().getName());
     }
 
-    /** Returns the run as the next process would claim it, since {@code Workflows.patched} depends on the claims. */
+    /**
+     * Returns the run as the next process would claim it. {@code Workflows.patched} depends on the number of claims,
+     * and on the list of patches that each claim puts before the reason.
+     */
     private static StoredRun claimed(StoredRun run, Served by) {
         return new StoredRun(
                 run.name(),

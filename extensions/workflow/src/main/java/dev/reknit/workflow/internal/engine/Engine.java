@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * back through {@link RunOwner}, for example to {@link #release} a run that has halted.
  */
 public final class Engine implements RunOwner {
+    /** Each run that waits on its thread lengthens {@link #refreshMillis} by this much, to limit the store's load. */
     private static final long REFRESH_MILLIS_PER_RUN = 10;
 
     /** How long a shutdown waits for the steps in progress. */
@@ -166,6 +167,7 @@ public final class Engine implements RunOwner {
         String workflow = version.operation.name();
         Workers pool = workers.computeIfAbsent(
                 workflow, any -> new Workers(task -> thread("worker", task), wakeups::release, simulation));
+        // Each claim notes the patches of this code with the run, for the decisions of later owners.
         store.markClaims(version.operation.versionedName(), version.patchMark);
         served.put(version.operation.versionedName(), version);
         int limit = served.values().stream()
@@ -174,6 +176,7 @@ public final class Engine implements RunOwner {
                 .max(Comparator.comparingInt(Workflow::version))
                 .map(Workflow::concurrency)
                 .orElse(0);
+        // A limit that the workflow declares also counts the runs that wait on their threads.
         boolean isDeclared = limit > 0;
         pool.limit(isDeclared ? limit : settings.concurrency(), /* includesWaiting= */ isDeclared);
         upkeep.expectMoreWorkflows();
@@ -287,6 +290,7 @@ public final class Engine implements RunOwner {
     @Override
     public void progressed(StoredRun run) {
         clearSuspect(run);
+        // The engine of a container has no simulation of its own, but may follow that of a test.
         Simulation test = simulation != null ? simulation : tests.followed();
         if (test != null) {
             test.noteProgress();
@@ -308,7 +312,7 @@ public final class Engine implements RunOwner {
 
     @Override
     public void wake(String workflow) {
-        upkeep.expectOtherCounts();
+        upkeep.markCountsStale();
         Workers pool = workers.get(workflow);
         if (pool != null) {
             pool.mayHaveDueRuns.set(true);
@@ -373,6 +377,7 @@ public final class Engine implements RunOwner {
 
     @Override
     public void publish(Event event, @Nullable Throwable failure) {
+        // An event retains no exception, so the log gets this one separately, without credentials.
         new LoggedFailure(event, failure == null ? null : Credentials.mask(failure))
                 .during(() -> environment.publish(event, failure));
     }
@@ -415,7 +420,7 @@ public final class Engine implements RunOwner {
 
     /** Wakes the callers that await a run, after an execution of it has ended in this process. */
     void signal(StoredRun run) {
-        upkeep.expectOtherCounts();
+        upkeep.markCountsStale();
         watchers.forEach((latch, id) -> {
             if (id.equals(run.id())) {
                 latch.countDown();

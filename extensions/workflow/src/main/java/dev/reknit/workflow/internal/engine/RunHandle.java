@@ -17,6 +17,7 @@ import dev.reknit.workflow.internal.execution.RunEnding;
 import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Failures;
@@ -148,7 +149,7 @@ public final class RunHandle implements WorkflowRun {
             StoredRun current = current();
             // A blocked run is never claimed, so make it due for its compensation.
             if (current.state() == RunState.BLOCKED) {
-                store.reset(current, RunState.WAITING, store.now(), "", /* records= */ Integer.MAX_VALUE);
+                store.reset(current, RunState.WAITING, store.now(), /* reason= */ "", RetryRules.ALL_RECORDS);
             }
             engine.wake(name());
         }
@@ -246,8 +247,7 @@ public final class RunHandle implements WorkflowRun {
         boolean isDue = dueInMillis <= 0;
         if (simulation != null) {
             long nanos = isDue ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(dueInMillis);
-            boolean unused =
-                    simulation.await(nanos, () -> isStopped() || !current().equals(current));
+            boolean unused = simulation.await(nanos, () -> isStoppedOrChanged(current));
         } else if (!isDue && trySkipSleep(current, dueInMillis, leftNanos)) {
             return TimeUnit.MILLISECONDS.toNanos(dueInMillis);
         } else if (!isDue && executes) {
@@ -271,6 +271,7 @@ public final class RunHandle implements WorkflowRun {
     private void awaitSimulated(Simulation simulation, long nanos) {
         BooleanSupplier isOver = () -> isStopped() || !current().isActive();
         try {
+            // Each await returns whether the condition holds. The second one executes what is due at the timeout.
             if (!isOver.getAsBoolean() && !simulation.await(nanos, isOver) && !simulation.await(0, isOver)) {
                 throw new WorkflowException(
                         "The run " + key() + " of " + name() + " has not ended within " + Duration.ofNanos(nanos)
@@ -301,7 +302,11 @@ public final class RunHandle implements WorkflowRun {
         return test != null
                 && nanos < maxNanos
                 && !RunReason.of(current).awaitsMessage()
-                && !test.await(nanos, () -> isStopped() || !current().equals(current));
+                && !test.await(nanos, () -> isStoppedOrChanged(current));
+    }
+
+    private boolean isStoppedOrChanged(StoredRun before) {
+        return isStopped() || !current().equals(before);
     }
 
     private boolean isStopped() {

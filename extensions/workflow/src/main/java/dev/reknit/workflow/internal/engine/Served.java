@@ -84,10 +84,14 @@ public final class Served extends WorkflowVersion {
         byte[] payload = startPayload(arguments);
         Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
         long now = engine.store.now();
-        StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
+        StoredRecord start = startRecord(now, payload);
         // A run that this thread executes is inserted as already claimed.
-        StoredRun fresh =
-                newRun(UUID.randomUUID(), key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
+        StoredRun fresh = newRun(
+                UUID.randomUUID(),
+                key,
+                execute ? RunState.RUNNING : RunState.WAITING,
+                now,
+                /* claims= */ execute ? 1 : 0);
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, /* durable= */ false));
         // Each round tries the insertion, and then one remedy against the run that holds the key. These variables have
         // the run for which each remedy has been tried, so that none is tried twice.
@@ -128,7 +132,14 @@ public final class Served extends WorkflowVersion {
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
                 // The write may have committed, and this process would then own a run that it does not execute.
-                engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null, null));
+                engine.releaseLater(
+                        run,
+                        new Halt(
+                                RunState.RUNNING,
+                                run.due(),
+                                /* reason= */ "",
+                                /* cause= */ null,
+                                /* unwritten= */ null));
             }
             throw unknown;
         }
@@ -183,7 +194,10 @@ public final class Served extends WorkflowVersion {
         return delivery;
     }
 
-    /** Executes an owned run, a second time if its history may need the order of sets and maps of earlier releases. */
+    /**
+     * Executes an owned run. If the replay fails because an earlier release has iterated over a set or map in another
+     * order, executes it again with that order.
+     */
     Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
         Execution first = new Execution(this, run, background);
         return first.<Execution.@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null));

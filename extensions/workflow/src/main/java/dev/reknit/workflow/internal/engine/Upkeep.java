@@ -58,7 +58,7 @@ final class Upkeep {
     private volatile long startupEnd;
     private Set<SlowStep> publishedSteps = Set.of();
 
-    /** Set by {@link #expectOtherCounts}, and cleared by the next count. */
+    /** Set by {@link #markCountsStale}, and cleared by the next count. */
     private volatile boolean countsAreStale;
 
     private long nextPurge;
@@ -78,7 +78,7 @@ final class Upkeep {
     }
 
     /** Notes that this process has started, executed or changed a run. */
-    void expectOtherCounts() {
+    void markCountsStale() {
         if (!countsAreStale) {
             countsAreStale = true;
         }
@@ -126,14 +126,14 @@ final class Upkeep {
         }
         int purged = store.purge(BATCH);
         if (purged > 0) {
-            expectOtherCounts();
+            markCountsStale();
         }
         if (Math.max(purged, store.inbox().purge(BATCH)) == BATCH) {
             return true;
         }
         if (isUrgent || countsAreStale || now >= nextIdleCount) {
             countsAreStale = false;
-            nextIdleCount = 0;
+            nextIdleCount = 0; // The count defers this again, unless a run is blocked.
             countAndCheckRuns(now, startupJustEnded, newlyServed);
         }
         nextPurge = now + INTERVAL_MILLIS;
@@ -182,14 +182,15 @@ final class Upkeep {
     /** Resumes the blocked runs that need no operator, such as those whose code did not fit their history. */
     private void retryBlocked(Count blocked, long dueBy) {
         String name = blocked.name();
-        List<StoredRun> page =
-                blocked.oldestDue() > dueBy ? List.of() : store.list(name, RunState.BLOCKED, "", "", BATCH);
+        List<StoredRun> page = blocked.oldestDue() > dueBy
+                ? List.of()
+                : store.list(name, RunState.BLOCKED, /* afterName= */ "", /* afterKey= */ "", BATCH);
         while (!page.isEmpty() && !engine.isClosed()) {
             for (StoredRun run : page) {
                 if (run.version() == blocked.version()
                         && run.due() <= dueBy
                         && RunReason.of(run).isReplayedAutomatically()
-                        && store.reset(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS)) {
+                        && store.reset(run, RunState.WAITING, store.now(), /* reason= */ "", RetryRules.ALL_RECORDS)) {
                     engine.wake(name);
                 }
             }
@@ -198,6 +199,7 @@ final class Upkeep {
         }
     }
 
+    /** Tells the store which steps have been executing for a while, so that operators can see them. */
     private void publishSlowSteps(long now) {
         Set<SlowStep> slow = engine.served.values().stream()
                 .flatMap(each -> each.executions.stream())

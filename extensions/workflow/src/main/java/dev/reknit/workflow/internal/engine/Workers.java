@@ -23,7 +23,7 @@ final class Workers {
      */
     private static final int MAX_WAITING = 1000;
 
-    /** The number of waiting runs up to which a run may keep its thread although it could free it. */
+    /** A run that could be parked may wait on its thread instead, but only while fewer runs than this wait. */
     private static final int MAX_SPARE = 100;
 
     /** The pool in which this thread has a slot. */
@@ -35,9 +35,16 @@ final class Workers {
     private final ThreadPoolExecutor threads;
     private final Runnable onFreeSlot;
     private final @Nullable Simulation simulation;
+
+    /** The limit for {@link #active}. */
     private int slots = 1;
+
     private boolean limitIncludesWaiting;
+
+    /** The number of runs that have a slot. */
     private int active;
+
+    /** The number of runs that wait on their threads, and have given up their slots. */
     private int waiting;
 
     Workers(ThreadFactory factory, Runnable onFreeSlot, @Nullable Simulation simulation) {
@@ -53,7 +60,7 @@ final class Workers {
     synchronized void limit(int runs, boolean includesWaiting) {
         slots = runs;
         limitIncludesWaiting = includesWaiting;
-        adjustCounts(0, 0);
+        resizePool();
     }
 
     synchronized int free() {
@@ -62,12 +69,12 @@ final class Workers {
 
     /** Executes a task in a slot. Only one thread calls it, after {@link #free}. */
     void execute(Runnable task) {
-        adjustCounts(1, 0);
+        adjustCounts(/* moreActive= */ 1, /* moreWaiting= */ 0);
         try {
             Runnable inSlot = () -> run(task);
             threads.execute(simulation == null ? inSlot : simulation.inBackground(inSlot));
         } catch (RuntimeException | Error noThread) {
-            adjustCounts(-1, 0);
+            adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 0);
             throw noThread;
         }
     }
@@ -77,7 +84,7 @@ final class Workers {
         try {
             task.run();
         } finally {
-            adjustCounts(-1, 0);
+            adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 0);
             leaveSlot();
         }
     }
@@ -105,7 +112,7 @@ final class Workers {
         }
         pool.leaveSlot();
         return () -> {
-            pool.adjustCounts(1, -1);
+            pool.adjustCounts(/* moreActive= */ 1, /* moreWaiting= */ -1);
             CURRENT.set(pool);
         };
     }
@@ -124,13 +131,17 @@ final class Workers {
         if ((limitIncludesWaiting && !forChild) || waiting == MAX_WAITING) {
             return false;
         }
-        adjustCounts(-1, 1);
+        adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 1);
         return true;
     }
 
     private synchronized void adjustCounts(int moreActive, int moreWaiting) {
         active += moreActive;
         waiting += moreWaiting;
+        resizePool();
+    }
+
+    private synchronized void resizePool() {
         threads.setCorePoolSize(Math.max(slots, active) + waiting);
     }
 

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The time is recorded only if the method reads it, and before anything can depend on it. So if a history ends
  * without such a record, the next execution may choose a new time.
  *
- * <p>Each stretch of the body between two steps or waits has three calls: {@link #enter} chooses its time,
- * {@link #leave} notes whether the body has read it, and {@link #takeRecord} supplies the record to append before the
- * next step or wait. The mutable fields describe the latest stretch.
+ * <p>Each stretch of the body between two steps or waits has three calls: an {@code enter} method chooses its
+ * time, {@link #leave} notes whether the body has read it, and {@link #takeRecord} supplies the record to append before
+ * the next step or wait. The mutable fields describe the latest stretch.
  */
 final class BodyClock {
     private final RunStore store;
@@ -24,12 +24,14 @@ final class BodyClock {
     private final byte[] seed;
 
     /**
-     * Whether release a733de17 started the run. That release used the time of the latest record, and wrote no separate
-     * record for it.
+     * Whether an earlier release (commit a733de17) started the run. That release used the time of the latest record,
+     * and wrote no separate record for it.
      */
     private final boolean legacy;
 
-    private @Nullable Runnable leave;
+    /** Restores the real time and randomness of the thread; null outside of a stretch. */
+    private @Nullable Runnable restoreThread;
+
     private int position;
     private long time;
     /** Whether the time comes from the history, instead of being chosen by this execution. */
@@ -46,28 +48,51 @@ final class BodyClock {
         this.legacy = legacy;
     }
 
+    void enterStart(long started, boolean isFirstExecution) {
+        enter(/* at= */ 0, started, /* legacyKeepsLatest= */ !isFirstExecution);
+    }
+
+    void enterAfterStep(int at, long ended) {
+        enter(at, ended, /* legacyKeepsLatest= */ true);
+    }
+
+    void enterAfterWait(int at, long ended) {
+        enter(at, ended, /* legacyKeepsLatest= */ false);
+    }
+
     /**
      * Fixes the time and randomness that the body sees after the step or wait at a position, until {@link #leave}.
      *
      * @param latest when that step or wait ended; a replay uses it if no time was recorded
-     * @param afterWait false if a step has just ended, or an earlier execution has begun the body
+     * @param legacyKeepsLatest whether a {@link #legacy} run whose stored history ends here keeps {@code latest},
+     *     because an earlier execution may have read that time
      */
-    void enter(int at, long latest, boolean afterWait) {
+    private void enter(int at, long latest, boolean legacyKeepsLatest) {
         StoredRecord record = history.take(Kind.CLOCK, at);
-        // The history also determines the time if further records follow, or if a legacy run may have read it.
-        recorded = record != null || !history.isOver() || (legacy && !afterWait && history.isAtStoredEnd());
-        replayed = recorded;
-        time = record != null ? record.time() : recorded ? latest : Math.max(latest, store.now());
+        if (record != null) {
+            recorded = true;
+            replayed = true;
+            time = record.time();
+        } else if (!history.isOver() || (legacy && legacyKeepsLatest && history.isAtStoredEnd())) {
+            // An earlier execution may have passed this stretch without recording a time.
+            recorded = true;
+            replayed = true;
+            time = latest;
+        } else {
+            recorded = false;
+            replayed = false;
+            time = Math.max(latest, store.now());
+        }
         position = at;
         bodyHasReadTime = false;
-        leave = WorkflowBody.enter(time, seed, at);
+        restoreThread = WorkflowBody.enter(time, seed, at);
     }
 
     void leave() {
-        if (leave != null) {
+        if (restoreThread != null) {
             bodyHasReadTime = WorkflowBody.hasReadTime();
-            leave.run();
-            leave = null;
+            restoreThread.run();
+            restoreThread = null;
         }
     }
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * has no effects, the run is replayed automatically. After a bug in a step, an operator must retry it.
  */
 public final class Bugs {
+    /** The position of a {@code BLOCK} record if no step has caused the block. Otherwise it has that of the step. */
+    static final int NO_STEP = 0;
+
     private static final int MAX_CAUSES = 20;
 
     private final Execution execution;
@@ -32,7 +35,7 @@ public final class Bugs {
     /** The outcome of the latest step; null before the first. */
     private @Nullable StoredRecord latest;
 
-    /** The position of the step whose bug has ended the body; otherwise 0. */
+    /** The position of the step whose bug has ended the body; otherwise {@link #NO_STEP}. */
     private int blockingStep;
 
     Bugs(Execution execution, Operation workflow) {
@@ -66,22 +69,23 @@ public final class Bugs {
      * does not count if the application has wrapped it in an exception of its own.
      */
     private static boolean hasMisuse(Throwable failure) {
-        boolean isHandled = false;
+        boolean isWrappedByApplication = false;
         for (Throwable each : chain(failure).toList()) {
-            if (Misuses.is(each) && !(isHandled && Misuses.isKeyInUse(each))) {
+            if (Misuses.is(each) && !(isWrappedByApplication && Misuses.isKeyInUse(each))) {
                 return true;
             }
-            isHandled |= !ProgrammingErrors.isWrapper(each);
+            isWrappedByApplication |= !ProgrammingErrors.isWrapper(each);
         }
         return false;
     }
 
     /**
-     * Blocks the run if a bug has ended its body.
+     * Blocks the run if a bug has ended its body. After the bug of a step, the run waits for an operator. After one of
+     * a child or of the body itself, it is replayed automatically.
      *
      * @param hasTimedOut whether a wait for a message has just timed out, so that {@code orElseThrow()} is deliberate
      */
-    void check(Throwable failure, boolean hasTimedOut) {
+    void blockIfBug(Throwable failure, boolean hasTimedOut) {
         if (!isBug(failure)) {
             return;
         }
@@ -104,7 +108,8 @@ public final class Bugs {
         if (child != null) {
             throw execution.blockUntilReplayed(child.text(), failure);
         }
-        if (!(failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException)) {
+        boolean failsOnTimeout = failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException;
+        if (!failsOnTimeout) {
             throw execution.blockAsMisfit("its body" + bug + describeOmittedFields(), failure);
         }
     }

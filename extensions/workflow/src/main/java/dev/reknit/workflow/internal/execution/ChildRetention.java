@@ -26,7 +26,7 @@ final class ChildRetention {
      * @param limit the time at which the parent expires, after which no retry needs its children
      */
     static void extend(Execution execution, Throwable failure, long limit) {
-        for (Child<?> each : execution.children.unseenBefore(execution.childExceptions.childThatThrew(failure))) {
+        for (Child<?> each : execution.children.pendingWhenThrown(execution.childExceptions.childThatThrew(failure))) {
             if (!each.workflow.hasKey() && !each.hasResult() && !execution.onlyReplays()) {
                 execution.accessStore(() -> {
                     StoredRun child = each.find();

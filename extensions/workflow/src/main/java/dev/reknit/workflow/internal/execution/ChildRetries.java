@@ -40,8 +40,9 @@ import java.util.Map;
  *       {@code await} waits again. Resuming is idempotent, so a crash may interrupt it.
  * </ol>
  *
- * <p>The payload of a retry record is a list of ints: the position of the first record to set aside, or 0 for none, and
- * then the position and attempt of each child, beginning with the child whose exception has ended the body.
+ * <p>A retry record has the kind {@code PATCH}, and differs from a patch in its name. Its payload is a list of ints:
+ * the position of the first record to set aside, or 0 for none, and then the position and attempt of each child,
+ * beginning with the child whose exception has ended the body.
  */
 final class ChildRetries {
     /** The offset of the first child in the payload of a retry record. */
@@ -65,7 +66,7 @@ final class ChildRetries {
         }
         // The run's reason is what stores the operator's request, until the retry record is written.
         String request = RunReason.of(execution.run).withoutMarks().text();
-        execution.checkLive();
+        execution.haltIfOnlyReplaying();
         try {
             if (!mayRetry(execution, failure, failed)) {
                 return;
@@ -74,18 +75,20 @@ final class ChildRetries {
             if (attempts.isEmpty()) {
                 return;
             }
+            // Each write replaces the reason, so a record before the retry record has to store the request again.
             StoredRecord pendingClockReading = clock.takeRecord();
             if (pendingClockReading != null) {
                 execution.noteDurable(execution.write(pendingClockReading, request));
             }
             execution.append(retryRecord(execution, failed, attempts));
         } catch (Halt stop) {
-            if (stop.state == RunState.RUNNING) { // The request must outlast an outage of the store.
+            // A halt in this state is a suspension, as for an outage of the store. The request must outlast it.
+            if (stop.state == RunState.RUNNING) {
                 throw execution.halt(stop.state, stop.due, request, stop.getCause());
             }
             throw stop;
         }
-        throw execution.suspend(0, null); // The run is due at once, for the second execution.
+        throw execution.suspend(null); // The run is due at once, for the second execution.
     }
 
     /** Returns false if the parent has to fail instead. If the child is the obstacle, publishes the reason. */
@@ -114,9 +117,10 @@ final class ChildRetries {
             return attempts;
         }
         attempts.put(failed.position, next);
-        for (Child<?> each : execution.children.unseenBefore(failed)) {
-            // This also lists a child of an earlier retry again, whose record may be among those that are set aside.
+        for (Child<?> each : execution.children.pendingWhenThrown(failed)) {
             int attempt = nextAttempt(execution, each);
+            // Besides a child that is resumed now, this lists one that an earlier retry has resumed, because the record
+            // of that retry may be among those that are set aside.
             if (attempt > 1) {
                 attempts.put(each.position, attempt);
             }
@@ -157,7 +161,7 @@ final class ChildRetries {
         payload.putInt(firstSetAside);
         attempts.forEach((position, attempt) -> payload.putInt(position).putInt(attempt));
         String name = RetryRules.CHILD_RETRY + failed.workflow.name();
-        return execution.record(execution.position(), Kind.PATCH, name, 0, null, payload.array());
+        return execution.record(execution.position(), Kind.PATCH, name, payload.array());
     }
 
     // ---- The second execution: resuming the children
@@ -182,7 +186,7 @@ final class ChildRetries {
             int attempt = children.getInt();
             Child<?> child = execution.children.expect(position, attempt);
             if (execution.isLive() && !execution.isCancelled()) {
-                execution.checkLive();
+                execution.haltIfOnlyReplaying();
                 execution.accessStore(() -> {
                     resume(execution, child);
                     return true;

@@ -39,13 +39,16 @@ import org.jspecify.annotations.Nullable;
  * The children of one execution. A child is inserted in the commit of its parent's record, so it starts exactly once.
  * Its {@link ParentLink} sends a copy of its outcome as a message, so the parent waits as for any message, and does not
  * depend on the child's retention. The start of a child is recorded like a step, whose position identifies the child.
- * An operator's retry of the parent gives a failed child a further attempt; see {@link ChildRetries}.
  *
  * <p>The outcomes of all children share one topic, so a wait receives them in the order of their arrival. If the body
  * awaits child A and child B ends first, B's outcome is recorded, B leaves {@link #unfinished} and gets its
  * {@code report}, and the wait goes on. The body has <em>seen</em> the end of B only once it awaits B, or
- * {@link #awaitFirst} returns B. The difference matters to a retry, which leaves alone the failures that the body has
- * seen and handled. All fields are rebuilt by each replay.
+ * {@link #awaitFirst} returns B. All fields are rebuilt by each replay.
+ *
+ * <p>If the exception of a child has ended the body, an operator's retry gives that child a further <em>attempt</em>.
+ * So it does for the failed children that were <em>pending</em> at that exception: started, but not yet seen. A failure
+ * that the body had seen before counts as handled. {@link ChildRetries} asks {@link #pendingWhenThrown} for these
+ * children, resumes them, and calls {@link #expect} so that the body awaits their new attempts.
  */
 public final class ChildRuns {
     private static final int NEVER = Integer.MAX_VALUE;
@@ -53,7 +56,10 @@ public final class ChildRuns {
     private static final Method AWAIT_FIRST =
             Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
 
-    /** The agent tracks this class if a step declares a {@link ChildRun}. No rollback may reach the store from here. */
+    /**
+     * If a step has a {@link ChildRun} in its signature, the agent adds change tracking to this class. The annotation
+     * keeps a rollback from following this field to the execution and its store.
+     */
     @Ephemeral
     private final Execution execution;
 
@@ -71,7 +77,10 @@ public final class ChildRuns {
     /** Whether the body has passed the record of a retry of children. Only then can an outcome be {@link #early}. */
     private boolean hasRetried;
 
-    /** A logical clock for {@link #unseenBefore}. It ticks when the body starts a child, or sees the end of one. */
+    /**
+     * A counter that orders the events of the body, to find the children that were pending at an exception. It rises
+     * when the body starts a child, or sees the end of one.
+     */
     private int moment;
 
     ChildRuns(Execution execution) {
@@ -86,19 +95,20 @@ public final class ChildRuns {
         Operation workflow = call.served().operation;
         String name = ChildFailure.STEP_PREFIX + workflow.name();
         Fingerprint arguments = Fingerprint.of(call.arguments());
-        execution.allowOtherOrder(name, arguments);
+        // As for a step: a loop over a set or map may make its calls in another order than the history has, and a call
+        // that the body repeats after an operator's retry keeps its earlier position.
+        execution.order.acceptOutOfTurn(name, arguments);
         StoredRecord startBeforeRetry = execution.takeSetAside(name, arguments);
         int position = execution.nextPosition(startBeforeRetry);
         StoredRecord record = execution.replay(position, name, arguments);
-        if (record != null) {
-            if (record.kind() == Kind.CANCEL) {
-                throw execution.cancel();
-            }
-        } else if (startBeforeRetry != null) {
-            // The body made this call before an operator's retry, so the child exists, and only its record is repeated.
+        if (record != null && record.kind() == Kind.CANCEL) {
+            throw execution.cancel();
+        }
+        if (record == null && startBeforeRetry != null) {
+            // The child exists already, so only its record is repeated.
             record = execution.append(execution.copy(startBeforeRetry));
-        } else {
-            execution.checkCancel();
+        } else if (record == null) {
+            execution.haltIfCancelled();
             record = insert(call, position, name, arguments);
         }
         // The record has the id and key of the child, whether it is new or replayed.
@@ -106,25 +116,25 @@ public final class ChildRuns {
         Child<T> child = new Child<>(call.served(), (UUID) identity[0], (String) identity[1], position);
         byPosition.put(position, child);
         child.expectOutcome();
-        execution.continueAfterStep(record, null);
+        execution.continueAfterStep(record, /* failure= */ null); // Fixes the time that the body sees next.
         return child;
     }
 
     /** Stores a new child and the record of its start in one commit, and returns that record. */
     private StoredRecord insert(DeferredCall call, int position, String name, Fingerprint arguments) {
-        execution.checkLive();
-        execution.checkOutcome(null);
+        execution.haltIfOnlyReplaying();
+        execution.haltIfStopping();
         WorkflowVersion served = call.served();
         RunStore store = execution.engine.store();
         long now = execution.now();
         UUID id = childId(execution.run, position, name);
         String key = served.operation.hasKey() ? call.key(execution) : id.toString();
         // This process owns the child within the commit, so that it can append the link.
-        StoredRun child = served.newRun(id, key, RunState.RUNNING, now, 0);
-        StoredRecord start = new StoredRecord(0, 0, Kind.START, "", now, 0, "", call.encode(execution));
+        StoredRun child = served.newRun(id, key, RunState.RUNNING, now, /* claims= */ 0);
+        StoredRecord start = WorkflowVersion.startRecord(now, call.encode(execution));
         StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), /* attempt= */ 1).toRecord(now);
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
-        StoredRecord record = execution.record(position, Kind.RESULT, name, 0, null, arguments.followedBy(identity));
+        StoredRecord record = execution.record(position, Kind.RESULT, name, arguments.followedBy(identity));
         execution.appendTogether(record, append -> {
             StoredRun keyHolder = begin(child, start);
             // Another run may already have the key. Replace it if it no longer needs the key.
@@ -136,7 +146,7 @@ public final class ChildRuns {
                         + " is in use; delete that run after its end, and give each child a key of its own, or none");
             }
             append.run(); // Precedes the release, so that a folder store locks its shards in ascending order.
-            store.release(child, RunState.WAITING, now, "", link);
+            store.release(child, RunState.WAITING, now, /* reason= */ "", link);
         });
         execution.engine.wake(child.name());
         return record;
@@ -239,7 +249,7 @@ public final class ChildRuns {
      * Returns the children that a retry may resume: the failed one, and those that were pending when the body got its
      * exception. If {@code failed} is null, returns those that are pending now.
      */
-    List<Child<?>> unseenBefore(@Nullable Child<?> failed) {
+    List<Child<?>> pendingWhenThrown(@Nullable Child<?> failed) {
         int limit = failed == null ? NEVER : failed.thrown;
         return byPosition.values().stream()
                 .filter(each -> each == failed || each.wasPendingAt(limit))
@@ -254,9 +264,9 @@ public final class ChildRuns {
             return false;
         }
         if (!execution.isLive()) {
-            return true;
+            return true; // Records follow the failure, so an earlier execution has begun the compensation.
         }
-        execution.checkLive();
+        execution.haltIfOnlyReplaying(); // The answer needs the store, which a verification must not use.
         return execution.accessStore(() -> unfinished.values().stream()
                 .map(Child::find)
                 .anyMatch(run -> run != null && !run.state().hasEnded()));
@@ -270,12 +280,12 @@ public final class ChildRuns {
             String name = ChildFailure.STEP_PREFIX + child.workflow.name();
             // The compensation of position n is recorded at position -n. With that record, the child is cancelled.
             if (execution.replay(-child.position, name, null) == null) {
-                execution.checkLive();
+                execution.haltIfOnlyReplaying();
                 execution.accessStore(() -> {
                     cancelUnlessEnded(child);
                     return true;
                 });
-                execution.append(execution.record(-child.position, Kind.RESULT, name, 0, null, new byte[0]));
+                execution.append(execution.record(-child.position, Kind.RESULT, name, Execution.EMPTY));
             }
         }
     }
@@ -299,19 +309,28 @@ public final class ChildRuns {
         final Operation workflow;
         final String key;
         final int position;
+
+        /** The milliseconds for which the child is retained after a failure, so that a retry can resume it. */
         final transient long keepFailed;
 
         /** The attempt whose outcome the parent expects; see {@link ChildRetries}. */
         transient int attempt = 1;
 
-        /** The number of records that the parent had replayed or written when {@link #await} first threw. */
+        /**
+         * The number of records that the parent had replayed or written when {@link #await} first threw. A retry sets
+         * aside the later records. This is a place in the history, unrelated to the moments below.
+         */
         transient int thrownAt;
 
         private final transient UUID id;
 
-        // The values of moment when the body started it, first saw its end, and first got its exception; else NEVER.
+        /** The {@link ChildRuns#moment} at which the body started this child. */
         private final transient int started = ++moment;
+
+        /** The moment at which the body first saw the end of the current attempt; until then {@code NEVER}. */
         private transient int seen;
+
+        /** The moment at which {@link #await} first threw that attempt's exception; until then {@code NEVER}. */
         private transient int thrown;
 
         /** The parent's record of the message with this child's outcome; null until that is received. */
@@ -376,7 +395,7 @@ public final class ChildRuns {
         @SuppressWarnings({"unchecked", "NullAway"}) // The lambda has returned the result of this workflow.
         public T await() {
             requireOwnChild(this); // Throws outside of the body that has started this child.
-            execution.checkHalt();
+            execution.rethrowHalt();
             // If an operator has retried the failed child, wait again for its next attempt.
             do {
                 while (report == null) {
@@ -410,7 +429,7 @@ public final class ChildRuns {
                     Class<?> owner = workflow.method.getDeclaringClass();
                     return new Execution.Outcome(null, Failures.decode(record.payload(), from, workflow.values, owner));
                 }
-                execution.noteReceived(workflow.values, record, from);
+                execution.order.noteReceived(workflow.values, record, from);
                 Object value = workflow.values.decode(record.payload(), from);
                 return new Execution.Outcome(
                         GuardedMethod.boxed(workflow.method.getReturnType()).cast(value), null);

@@ -49,7 +49,7 @@ public final class Continuation {
     // ---- Reading the latest continuation
 
     /** Consumes the records before those of the body: parent link, continuation and carried-over published value. */
-    void enter(Replay history) {
+    void consumePreamble(Replay history) {
         for (StoredRecord each = history.peek(); each != null; each = history.peek()) {
             if (each.kind() == Kind.PATCH && each.name().equals(NAME)) {
                 latestContinuation = each;
@@ -100,8 +100,8 @@ public final class Continuation {
         if (execution.replay(position, NAME, null) != null) { // Only a cancellation matches.
             throw execution.cancel();
         }
-        execution.checkLive();
-        execution.checkCancel();
+        execution.haltIfOnlyReplaying();
+        execution.haltIfCancelled();
         Operation next = call.served().operation;
         StoredRun run = execution.run;
         if (!next.name().equals(run.name())
@@ -117,7 +117,8 @@ public final class Continuation {
                 .putLong(earlierRecords() + execution.records().size() + 1)
                 .put(arguments);
         requested = new Requested(next.workflow().version(), position, payload);
-        return execution.halt(RunState.WAITING, execution.now(), "", null);
+        // The halt only unwinds the body. The run is released by commitIfRequested.
+        return execution.halt(RunState.WAITING, execution.now(), /* reason= */ "", /* cause= */ null);
     }
 
     /** Blocks the run if the body goes on after its request, since that step or wait would be skipped silently. */
@@ -144,14 +145,15 @@ public final class Continuation {
         int kept = ParentLink.in(records) == null ? 1 : 2; // The start record, and a child's link to its parent.
         // The attempt field of a continuation's record counts the continuations of the run.
         int count = latestContinuation == null ? 1 : latestContinuation.attempt() + 1;
-        StoredRecord first =
-                new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
+        StoredRecord first = new StoredRecord(
+                /* index= */ kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
         StoredRecord published = Published.carriedOver(records, kept + 1);
         Set<UUID> retired = execution.accessStore(this::obsoleteMessages);
         int index = records.size();
-        execution.patches.setBetweenSteps(true);
-        String reason = execution.patches.reason(null);
-        execution.notifyListeners(index, /* durable= */ false);
+        // No step of the new history has begun, so the next owner may take any patch.
+        execution.patches.noteBetweenSteps();
+        String reason = execution.patches.reasonForRelease(/* unwritten= */ null);
+        execution.beforeWrite(index);
         execution.accessStore(() -> {
             store.together(() -> {
                 store.truncate(run, next.version, kept, retired);
@@ -162,7 +164,7 @@ public final class Continuation {
         });
         execution.engine.progressed(run);
         execution.engine.wake(run.name());
-        execution.notifyListeners(index, /* durable= */ true);
+        execution.afterCommit(index);
         return true;
     }
 

@@ -46,26 +46,26 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #continueAfterStep} or {@link #continueAfterWait} fixes the time that the body sees next.
  * </ol>
  *
- * <p>The methods that stop an execution return a halt for their caller to throw: {@link #park} for a wait,
- * {@link #suspend} for a disruption, {@link #block} for a problem that needs an operator or other code, and
- * {@link #cancel} for a cancellation. They write nothing, but remember the halt, so that {@link #checkHalt} throws it
- * again if the body has caught it.
+ * <p>The methods that stop an execution return a halt for their caller to throw: {@link #park} for a wait, {@link
+ * #suspend} for a disruption, {@link #block} for a problem that needs an operator or other code, and {@link #cancel}
+ * for a cancellation. They write nothing, but remember the halt, so that {@link #rethrowHalt} throws it again if the
+ * body has caught it.
+ *
+ * <p>Each write and release also stores a text with the run, its <em>reason</em>. Unless there is something else to
+ * say, such as why the run is blocked, the reason tells the next owner whether a step may have begun without a record.
+ * {@link Patches} needs that knowledge and composes the text, so this class reports each step and record to it.
  */
 public final class Execution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
     public static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
-    static final long STORE_RETRY_MILLIS = 1000;
+    private static final long STORE_RETRY_MILLIS = 1000;
 
     private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
     private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
-
-    static {
-        Values.keepOrderIf(Execution::keepsOrder);
-    }
 
     // The run, and who executes it.
 
@@ -77,6 +77,9 @@ public final class Execution {
     /** Whether a worker executes the run, instead of the direct caller of the workflow method. */
     final boolean background;
 
+    /** Set by {@link #verify}: this execution stops at the end of the history, before any wait, step or write. */
+    private boolean onlyReplays;
+
     // The helpers, which belong to this execution alone.
 
     public final Waits waits;
@@ -87,15 +90,7 @@ public final class Execution {
     final ChildExceptions childExceptions = new ChildExceptions(this);
     public final Continuation continuation = new Continuation(this);
     private final RunEnding ending;
-    private final ReceivedValues receivedValues = new ReceivedValues();
-
-    // The mode of this execution, which is fixed before the body is called.
-
-    /** Whether this execution stops at the end of the history, before any wait, step or write. */
-    private boolean onlyReplays;
-
-    /** Whether sets and maps keep their order when a decoded Java record copies them. Earlier releases lost it. */
-    private boolean keepsOrder = true;
+    final StepOrder order = new StepOrder(this);
 
     // The progress of the body.
 
@@ -186,11 +181,12 @@ public final class Execution {
             waits.openMailbox();
             loadHistory(start);
             ResumptionLimits.check(this);
-            Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
+            Optional.ofNullable(history.last()).ifPresent(patches::inferFromLastRecord);
             recordRetryOfBlockingStep();
             return ending.end(runBody());
         } catch (Halt stop) {
-            return needsOtherOrder() ? null : ending.release(stop);
+            // For a second execution, this process keeps the run; see inEitherOrder.
+            return order.needsSecondExecution(halt) ? null : ending.release(stop);
         } catch (Throwable broken) {
             return ending.release(block("it cannot be executed", broken));
         } finally {
@@ -202,36 +198,36 @@ public final class Execution {
 
     private void loadHistory(@Nullable StoredRecord start) {
         if (start != null) {
-            notifyListeners(0, /* durable= */ true);
+            afterCommit(/* index= */ 0); // The caller has stored the start record.
             history = new Replay(List.of(start));
         } else {
             history = new Replay(accessStore(() -> engine.store().history(run)));
         }
-        continuation.enter(history);
+        continuation.consumePreamble(history);
     }
 
     /** If an operator has retried the step that blocked the run, appends the record that makes replays skip it. */
     private void recordRetryOfBlockingStep() {
         StoredRecord block = history.lastBlock();
-        // A BLOCK record has the position of the step that has blocked the run, or 0 if no step has.
-        if (block != null && block.position() != 0 && isRetried() && !cancelled) {
-            history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
-            continuation.enter(history);
+        if (block != null && block.position() != Bugs.NO_STEP && isRetried() && !cancelled) {
+            history = history.followedBy(append(record(block.position(), Kind.RETRY, "", EMPTY)));
+            continuation.consumePreamble(history);
         }
     }
 
     private Outcome runBody() {
         StoredRecord first = continuation.start(history);
-        Object[] start; // The seed, then the arguments; see WorkflowVersion.START_PARTS.
+        Object[] start; // The random seed, the arguments, and a flag that an earlier release did not write.
         try {
             start = workflow.values.decodeArray(first.payload(), continuation.startOffset());
         } catch (RuntimeException unreadable) {
             throw blockAsMisfit("its arguments cannot be read", unreadable);
         }
-        clock = new BodyClock(engine.store(), history, (byte[]) start[0], start.length < WorkflowVersion.START_PARTS);
-        noteReceived(workflow.values, first, continuation.startOffset());
+        boolean isOfEarlierRelease = start.length < WorkflowVersion.START_PARTS;
+        clock = new BodyClock(engine.store(), history, (byte[]) start[0], isOfEarlierRelease);
+        order.noteReceived(workflow.values, first, continuation.startOffset());
         awaitsEntry = true;
-        clock.enter(0, first.time(), run.epoch() <= 1);
+        clock.enterStart(first.time(), isFirstExecution());
         try {
             return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
         } catch (Throwable failure) {
@@ -257,7 +253,7 @@ public final class Execution {
         CURRENT.set(this);
         onlyReplays = true;
         history = new Replay(saved);
-        continuation.enter(history);
+        continuation.consumePreamble(history);
         try {
             ending.end(runBody());
             throw new IllegalStateException("a replay has written the end of its run");
@@ -270,51 +266,19 @@ public final class Execution {
         }
     }
 
-    // ---- The order of sets and maps
-    // A body may call a step for each element of a set or map. If the collection now iterates in another order than
-    // when the history was written, the calls no longer match the records, although the code is unchanged.
-
-    /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */
+    /**
+     * Passes this execution to a function that executes or verifies it. If that fails because an earlier release has
+     * iterated over a set or map in another order, passes a second execution that uses that order; see {@link
+     * StepOrder}.
+     */
     public <T extends @Nullable Object> T inEitherOrder(Function<Execution, T> pass) {
         T result = pass.apply(this);
-        if (!needsOtherOrder()) {
+        if (!order.needsSecondExecution(halt)) {
             return result;
         }
-        Execution other = new Execution(served, run, background);
-        other.keepsOrder = false;
-        return pass.apply(other);
-    }
-
-    /**
-     * Returns whether the replay has stopped at steps that an earlier release may have called in another order. The run
-     * is then not released, but executed again by {@link #inEitherOrder}.
-     */
-    private boolean needsOtherOrder() {
-        Halt stop = halt;
-        return keepsOrder
-                && stop != null
-                && new RunReason(stop.reason).isMismatch()
-                && receivedValues.hasUnorderedTable();
-    }
-
-    /** Returns whether the values that this thread decodes keep their recorded order when Java records copy them. */
-    private static boolean keepsOrder() {
-        Execution execution = current();
-        return execution != null && execution.keepsOrder;
-    }
-
-    /** Notes that the body receives the value at an offset in the payload of a record. */
-    void noteReceived(Values encoding, StoredRecord record, int from) {
-        if (!history.isOver()) {
-            receivedValues.add(encoding, record, from);
-        }
-    }
-
-    /** Finds the records of a call that comes out of turn, if a value of the run has no fixed order. */
-    void allowOtherOrder(String name, Fingerprint arguments) {
-        if (!undoing && history.expectsOtherStep(name, arguments) && receivedValues.hasUnorderedTable()) {
-            history.bringForward(name, arguments);
-        }
+        Execution second = new Execution(served, run, background);
+        second.order.decodeAsEarlierReleases();
+        return pass.apply(second);
     }
 
     // ---- Switching between the body and its steps
@@ -352,11 +316,12 @@ public final class Execution {
     /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
     void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
         bugs.delivered(outcome, failure);
-        clock().enter(history.placeOf(position), outcome.time(), /* afterWait= */ false);
+        // If StepOrder has moved the step, the body sees the time that followed the step whose place it has taken.
+        clock().enterAfterStep(history.placeOf(position), outcome.time());
     }
 
     void continueAfterWait(long end) {
-        clock().enter(position, end, /* afterWait= */ true);
+        clock().enterAfterWait(position, end);
     }
 
     void leaveBody() {
@@ -365,6 +330,7 @@ public final class Execution {
         }
     }
 
+    /** Appends the time that the body has read since its latest step or wait, if that needs a record. */
     void recordClock() {
         StoredRecord reading = clock().takeRecord();
         if (reading != null) {
@@ -376,18 +342,10 @@ public final class Execution {
         return Objects.requireNonNull(clock);
     }
 
-    long waitStart() {
-        return clock().waitStart();
-    }
-
-    boolean isWaitStartNow() {
-        return clock().isWaitStartNow();
-    }
-
     /** Hides this execution until {@link #leaveStep}, so that a step that another step calls is not recorded. */
     public void enterStep() {
         CURRENT.set(null);
-        patches.setBetweenSteps(false);
+        patches.noteStepBegins();
     }
 
     public void leaveStep() {
@@ -425,7 +383,7 @@ public final class Execution {
     /** Leaves the body for a step or wait, and returns its position. A call from before a retry keeps its own. */
     int nextPosition(@Nullable StoredRecord setAside) {
         continuation.checkNotRequested();
-        checkHalt();
+        rethrowHalt();
         leaveBody();
         if (UndoLog.current() != null || CallingThread.inTransaction()) {
             throw block("it calls a step within a transaction or checkpointed call; begin that inside the step", null);
@@ -437,6 +395,17 @@ public final class Execution {
         return position;
     }
 
+    /**
+     * Like {@link #nextPosition()}, for a patch or a published value. These neither act nor wait, so a wait that has
+     * just timed out still counts as the body's latest call, which {@link Bugs} asks about if the body fails.
+     */
+    int nextPositionKeepingTimeout() {
+        int before = position;
+        int at = nextPosition();
+        waits.carryTimeout(before, at);
+        return at;
+    }
+
     /** Consumes the next record, which must belong to the given call; null at the end of the history. */
     @Nullable
     StoredRecord replay(int at, String name, @Nullable Fingerprint arguments) {
@@ -446,44 +415,21 @@ public final class Execution {
         }
         boolean cancel = record.kind() == Kind.CANCEL;
         if (record.position() != at || !(cancel || record.name().equals(name))) {
-            throw mismatch(name);
+            throw Mismatches.halt(this, name);
         }
         if (!cancel && arguments != null && !arguments.matches(record.payload())) {
-            throw mismatch(name + " with other arguments");
+            throw Mismatches.halt(this, name + " with other arguments");
         }
         history.advance();
         return record;
     }
 
     /**
-     * Returns the halt for code that reaches something other than the next record. It blocks the run, with one
-     * exception: if this code lacks a patch, the other processes of a shared store first get a chance to claim the run.
+     * Implements {@link dev.reknit.workflow.Workflows#publish}. The record has the kind of a patch, because a process
+     * whose code lacks the call should likewise leave the run to other processes.
      */
-    Halt mismatch(String found) {
-        StoredRecord record = Objects.requireNonNull(history.peek());
-        if (record.kind() == Kind.PATCH) {
-            return handOverOrBlock(
-                    RunReason.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it");
-        }
-        String remedy = receivedValues.hasUnorderedTable()
-                ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
-                : "; restore the old code, and put the change under Workflows.patched or into another version";
-        String expected = record.name() + " at position " + record.position();
-        return blockAsMisfit(RunReason.MISMATCH + expected + ", but the code reaches " + found + remedy, null);
-    }
-
-    private Halt handOverOrBlock(String problem) {
-        boolean mayHandOver =
-                !onlyReplays && engine.store().isShared() && history.sameBlock(RunReason.MISFIT + problem) == null;
-        Halt handover = mayHandOver ? patches.handOver() : null;
-        return handover != null ? handover : blockAsMisfit(problem, null);
-    }
-
-    /** Implements {@link dev.reknit.workflow.Workflows#publish}. */
     public void publish(Object value) {
-        int before = position;
-        int at = nextPosition();
-        waits.carryTimeout(before, at);
+        int at = nextPositionKeepingTimeout();
         StoredRecord record = replay(at, Published.NAME, null);
         if (record == null) {
             byte[] payload;
@@ -493,7 +439,7 @@ public final class Execution {
                 throw blockAsMisfit(
                         "its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
             }
-            record = append(record(at, Kind.PATCH, Published.NAME, 0, null, payload));
+            record = append(record(at, Kind.PATCH, Published.NAME, payload));
         } else if (record.kind() == Kind.CANCEL) {
             throw cancel();
         }
@@ -502,7 +448,11 @@ public final class Execution {
 
     /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
     boolean mayHaveBegunStep() {
-        return history.isAtStoredEnd() && run.epoch() > 1;
+        return history.isAtStoredEnd() && !isFirstExecution();
+    }
+
+    private boolean isFirstExecution() {
+        return run.epoch() <= 1; // Each claim raises the epoch.
     }
 
     /** Returns whether this execution results from an operator's request to retry the run. */
@@ -531,7 +481,7 @@ public final class Execution {
     /** Rereads whether the run is cancelled, and halts if the run has another owner. */
     void refresh() {
         cancelled = accessStore(this::findOwned)
-                .orElseThrow(() -> suspend(0, new FencedException(run)))
+                .orElseThrow(() -> suspend(new FencedException(run)))
                 .cancelled();
     }
 
@@ -550,9 +500,9 @@ public final class Execution {
     }
 
     /** Halts an execution that only {@linkplain #verify verifies} a history. Call it before any effect. */
-    public void checkLive() {
+    public void haltIfOnlyReplaying() {
         if (onlyReplays) {
-            throw suspend(0, null);
+            throw suspend(null);
         }
     }
 
@@ -565,7 +515,7 @@ public final class Execution {
      * Cancels the body here if the history records a cancellation at this position, or if the history has ended and
      * cancellation is requested.
      */
-    void checkCancel() {
+    void haltIfCancelled() {
         if (!history.isOver()) {
             if (history.take(Kind.CANCEL, position) != null) {
                 throw cancel();
@@ -598,26 +548,35 @@ public final class Execution {
         return !undos.isEmpty() || children.needCancellation();
     }
 
+    /** Halts at a shutdown or an interrupt of the direct caller, or if the execution has already halted. */
+    void haltIfStopping() {
+        haltUnlessRecordable(null);
+    }
+
     /**
      * Halts the execution on an error, a shutdown or an interrupt of the caller, because none of these may be recorded
      * as an outcome.
      */
-    void checkOutcome(@Nullable Throwable failure) {
-        checkHalt();
+    void haltUnlessRecordable(@Nullable Throwable failure) {
+        rethrowHalt();
         if (failure instanceof Error) {
             throw block("it has thrown an error", failure);
         }
         if ((Thread.interrupted() || failure instanceof InterruptedException) && !background) {
-            throw suspend(0, new InterruptedException("the caller was interrupted"));
+            throw suspend(new InterruptedException("the caller was interrupted"));
         }
         if (served.isStopping()) {
-            throw suspend(0, null);
+            throw suspend(null);
         }
     }
 
     // ---- Writing records
 
-    /** Creates the next record of the history, without writing it. */
+    /** Creates the next record of the history, without writing it. It has no attempt number and no exception. */
+    StoredRecord record(int at, Kind kind, String name, byte[] payload) {
+        return record(at, kind, name, /* attempt= */ 0, /* failure= */ null, payload);
+    }
+
     StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
         return new StoredRecord(
                 history.size(),
@@ -642,7 +601,7 @@ public final class Execution {
 
     /** Appends a record in one commit with other writes, which get the action that appends it. */
     void appendTogether(StoredRecord record, Consumer<Runnable> writes) {
-        notifyListeners(record.index(), /* durable= */ false);
+        beforeWrite(record.index());
         Runnable append = () -> cancelled = engine.store().record(run, record, RunState.RUNNING, served.patchMark);
         noteDurable(accessStore(() -> {
             engine.store().together(() -> writes.accept(append));
@@ -652,12 +611,12 @@ public final class Execution {
 
     /** Writes a record, which in an atomic call is not yet durable. */
     StoredRecord write(StoredRecord record) {
-        return write(record, patches.markWith(record));
+        return write(record, patches.reasonForRecord(record));
     }
 
     /** Writes a record, stores a reason with the run, and learns whether cancellation was requested. */
     StoredRecord write(StoredRecord record, String reason) {
-        notifyListeners(record.index(), /* durable= */ false);
+        beforeWrite(record.index());
         unwritten = AtomicUnit.current() == null ? record : null;
         RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
         cancelled = accessStore(() -> engine.store().record(run, record, state, reason));
@@ -669,21 +628,30 @@ public final class Execution {
     StoredRecord noteDurable(StoredRecord record) {
         history.appended(record);
         if (Patches.isProgress(record)) {
-            patches.setBetweenSteps(true);
+            patches.noteBetweenSteps();
         }
         engine.progressed(run);
-        notifyListeners(record.index(), /* durable= */ true);
+        afterCommit(record.index());
         return record;
     }
 
-    /** Notifies the test hooks. This precedes each write, so it also halts an execution that must not write. */
-    void notifyListeners(int record, boolean durable) {
-        checkLive();
+    /** Precedes the write of each record. Halts an execution that must not write, and notifies the test hooks. */
+    void beforeWrite(int index) {
+        haltIfOnlyReplaying();
+        notifyTestHooks(index, /* durable= */ false);
+    }
+
+    void afterCommit(int index) {
+        notifyTestHooks(index, /* durable= */ true);
+    }
+
+    /** A hook may throw an error to simulate a crash at a record. */
+    private void notifyTestHooks(int record, boolean durable) {
         try {
             int index = (int) (continuation.earlierRecords() + record);
             Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), index, durable));
         } catch (Error crash) {
-            throw suspend(0, crash);
+            throw suspend(crash);
         }
     }
 
@@ -701,7 +669,7 @@ public final class Execution {
                 throw failure; // The step has aborted its own transaction, so this is its outcome.
             }
             engine.report(failure);
-            throw suspend(STORE_RETRY_MILLIS, failure);
+            throw suspendWithDelay(failure);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -724,7 +692,8 @@ public final class Execution {
         halt = null;
     }
 
-    public void checkHalt() {
+    /** Throws the halt of this execution again, if there is one, since the body may have caught it. */
+    public void rethrowHalt() {
         Halt stop = halt;
         if (stop != null) {
             throw stop;
@@ -765,13 +734,24 @@ public final class Execution {
         return halt(undoing ? RunState.UNDOING : RunState.WAITING, due, reason, null);
     }
 
-    /** Like {@link #park}, but for a disruption such as an outage, so the run does not count as waiting. */
-    Halt suspend(long millis, @Nullable Throwable cause) {
+    /** Halts for a disruption such as a shutdown. The run is due at once, and does not count as waiting. */
+    Halt suspend(@Nullable Throwable cause) {
+        return suspendFor(0, cause);
+    }
+
+    /** Like {@link #suspend}, but gives an unavailable store or a busy object time before the run resumes. */
+    Halt suspendWithDelay(@Nullable Throwable cause) {
+        return suspendFor(STORE_RETRY_MILLIS, cause);
+    }
+
+    private Halt suspendFor(long millis, @Nullable Throwable cause) {
         return halt(undoing ? RunState.UNDOING : RunState.RUNNING, now() + millis, "", cause);
     }
 
+    /** Creates and remembers a halt. For an empty reason, {@link Patches} supplies one. */
     Halt halt(RunState state, long due, String reason, @Nullable Throwable cause) {
-        Halt stop = new Halt(state, due, reason.isEmpty() ? patches.reason(unwritten) : reason, cause, unwritten);
+        Halt stop =
+                new Halt(state, due, reason.isEmpty() ? patches.reasonForRelease(unwritten) : reason, cause, unwritten);
         halt = stop;
         return stop;
     }

@@ -31,14 +31,23 @@ import org.jspecify.annotations.Nullable;
  * with the old code has crashed, {@code charge} may have begun at position 2. The patch would move it to another
  * position and step key, and so might charge twice; the run therefore skips the patch.
  *
- * <p>This knowledge passes from owner to owner in {@link StoredRun#reason}, where a <em>mark</em> lists the patches of
- * one owner's code. {@link #markWith} supplies the reason for each record, {@link #reason(StoredRecord)} that for a
- * release, and the next execution's constructor reads it.
+ * <p>This knowledge passes from owner to owner in the text {@link StoredRun#reason}. A <em>mark</em> in that text lists
+ * the patches of one owner's code:
+ *
+ * <ul>
+ *   <li>Writing a record replaces the text by {@link #reasonForRecord}, which is one mark.
+ *   <li>Releasing the run replaces it by {@link #reasonForRelease}: "between steps", or "in a step" and a mark.
+ *   <li>Claiming the run adds the mark of the new owner. Code without patches adds none.
+ * </ul>
+ *
+ * <p>The next execution reads the text in this class's constructor, and then calls {@link #inferFromLastRecord}.
  */
 public final class Patches {
     private static final String PREFIX = "patch ";
 
+    // A BLOCK record has no attempt, so its field of that name stores whether the run was between steps.
     private static final int BLOCKED_BETWEEN_STEPS = -1;
+    private static final int BLOCKED_PERHAPS_IN_STEP = 0;
 
     private static final long MAX_HANDOVER_MILLIS = 60_000;
     private static final long MAX_HANDOVER_DELAY_MILLIS = 1000;
@@ -47,7 +56,7 @@ public final class Patches {
     private final Map<String, Boolean> answers = new HashMap<>();
     private final String ownMark;
     /** The reason that the run had when it was claimed. */
-    private final RunReason reason;
+    private final RunReason claimedReason;
 
     /** The patches common to all owners that may have begun a step since the latest record; empty if one is unknown. */
     private final Set<String> patchesOfAllOwners = new HashSet<>();
@@ -58,41 +67,51 @@ public final class Patches {
     Patches(Execution execution, String ownMark) {
         this.execution = execution;
         this.ownMark = ownMark;
-        reason = RunReason.of(execution.run);
-        // Each claim raises both the epoch and the count of claims, but a record or release resets the latter.
-        boolean isNewRun = execution.run.epoch() <= Math.max(1, execution.run.claims());
-        inferFromEarlierOwners(isNewRun || reason.isBetweenSteps());
+        claimedReason = RunReason.of(execution.run);
+        // The epoch counts all claims of the run, and claims() only those since its latest record or release. If they
+        // are equal, nothing has been written since the start of the run, which precedes all steps.
+        StoredRun run = execution.run;
+        boolean hasOnlyItsStart = run.epoch() <= 1 || run.epoch() <= run.claims();
+        inferFromEarlierOwners(hasOnlyItsStart || claimedReason.isBetweenSteps());
     }
 
     /**
-     * Derives {@link #betweenSteps} and {@link #patchesOfAllOwners} from the stored run. The argument says whether no
-     * step was in progress at the run's latest record or release, from which {@link StoredRun#claims} counts.
+     * Handles the two cases in which the last record, instead of the reason, shows that the run was released between
+     * steps. This can only add to what the constructor has inferred.
      */
-    private void inferFromEarlierOwners(boolean wasBetweenSteps) {
-        StoredRun run = execution.run;
-        // One claim is this execution's own. Any other is that of an owner that has died, perhaps within a step.
-        betweenSteps |= wasBetweenSteps && run.claims() <= 1;
-        List<Set<String>> marks = PatchMarks.in(reason);
-        // Each claim must have left a mark, and so must the owner before them if it may have begun a step.
-        int owners = wasBetweenSteps ? run.claims() : run.claims() + 1;
-        if (!marks.isEmpty() && marks.size() >= owners) {
-            patchesOfAllOwners.addAll(marks.get(0));
-            marks.forEach(patchesOfAllOwners::retainAll);
+    void inferFromLastRecord(StoredRecord last) {
+        boolean isBlockWithoutFailedStep = last.kind() == Kind.BLOCK && last.position() == Bugs.NO_STEP;
+        if (isBlockWithoutFailedStep) {
+            // The reason of a blocked run is a sentence for the operator, so the record has the flag. It is outdated if
+            // a later owner has released the run within a step.
+            inferFromEarlierOwners(last.attempt() == BLOCKED_BETWEEN_STEPS && !claimedReason.isInStep());
+        } else if (last.kind() == Kind.SLEEP) {
+            // An earlier release (commit 965233e2) stored no reason when it released a run for a sleep.
+            long due = WaitRecords.dueIn(last);
+            boolean wasReleasedForSleep =
+                    claimedReason.withoutMarks().isEmpty() && execution.run.due() == due && last.time() < due;
+            inferFromEarlierOwners(wasReleasedForSleep);
         }
     }
 
     /**
-     * Handles the two cases in which the latest record, instead of the reason, shows that the run was released between
-     * steps: it was blocked there, or release 965233e2 has released it for a sleep.
+     * Derives {@link #betweenSteps} and {@link #patchesOfAllOwners} from the claims since the run's latest record or
+     * release. One of these claims is this execution's own. Any other is that of an owner that has died, perhaps within
+     * a step.
+     *
+     * @param wasBetweenSteps whether it is certain that no step had begun at that record or release
      */
-    void continueAfter(StoredRecord last) {
-        if (last.kind() == Kind.BLOCK && last.position() == 0) {
-            inferFromEarlierOwners(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.isInStep());
-        } else if (last.kind() == Kind.SLEEP) {
-            long due = WaitRecords.dueIn(last);
-            boolean wasReleasedForSleep =
-                    reason.withoutMarks().isEmpty() && execution.run.due() == due && last.time() < due;
-            inferFromEarlierOwners(wasReleasedForSleep);
+    private void inferFromEarlierOwners(boolean wasBetweenSteps) {
+        int claims = execution.run.claims();
+        boolean hasNoDeadOwner = claims <= 1;
+        betweenSteps |= wasBetweenSteps && hasNoDeadOwner; // A second inference must not undo the first.
+        // Each claimant may begin a step. Unless the run was between steps, so may the owner before the first of them.
+        int owners = wasBetweenSteps ? claims : claims + 1;
+        List<Set<String>> marks = PatchMarks.in(claimedReason);
+        boolean hasMarkOfEachOwner = !marks.isEmpty() && marks.size() >= owners;
+        if (hasMarkOfEachOwner) {
+            patchesOfAllOwners.addAll(marks.get(0));
+            marks.forEach(patchesOfAllOwners::retainAll);
         }
     }
 
@@ -100,7 +119,7 @@ public final class Patches {
 
     /** Implements {@link dev.reknit.workflow.Workflows#patched(String, boolean)}. */
     public boolean isPatched(String patch, boolean enabled) {
-        execution.checkHalt();
+        execution.rethrowHalt();
         Boolean known = answers.get(patch);
         if (known != null) {
             return known;
@@ -122,18 +141,16 @@ public final class Patches {
     }
 
     private void replayOrRecord(String name) {
-        int before = execution.position();
-        int position = execution.nextPosition();
-        execution.waits.carryTimeout(before, position);
+        int position = execution.nextPositionKeepingTimeout();
         StoredRecord record = execution.replay(position, name, null);
         if (record == null) {
-            record = execution.append(execution.record(position, Kind.PATCH, name, 0, null, new byte[0]));
+            record = execution.append(execution.record(position, Kind.PATCH, name, Execution.EMPTY));
         }
-        execution.continueAfterWait(record.time());
+        execution.continueAfterWait(record.time()); // For the body's clock, a patch is a wait without duration.
     }
 
     private void reportSkipped(String patch) {
-        execution.checkLive();
+        execution.haltIfOnlyReplaying();
         StoredRun run = execution.run;
         execution.engine.environment().publish(WorkflowCode.WORKFLOW_PATCH_SKIPPED.with(run.name(), run.key(), patch));
     }
@@ -147,18 +164,25 @@ public final class Patches {
 
     // ---- What this owner leaves for the next one
 
-    /** Returns the {@linkplain PatchMarks mark}, a list of patches, to store with a record. */
-    String markWith(StoredRecord record) {
+    /**
+     * Returns the mark to store with a record. If an earlier owner may have begun the next step, the mark has only the
+     * patches that all those owners had.
+     */
+    String reasonForRecord(StoredRecord record) {
         return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(patchesOfAllOwners);
     }
 
     /** Returns the {@code attempt} of a {@code BLOCK} record, which stores whether the run is between steps. */
-    int betweenStepsFlag() {
-        return betweenSteps ? BLOCKED_BETWEEN_STEPS : 0;
+    int attemptOfBlockRecord() {
+        return betweenSteps ? BLOCKED_BETWEEN_STEPS : BLOCKED_PERHAPS_IN_STEP;
     }
 
-    void setBetweenSteps(boolean value) {
-        betweenSteps = value;
+    void noteStepBegins() {
+        betweenSteps = false;
+    }
+
+    void noteBetweenSteps() {
+        betweenSteps = true;
     }
 
     /**
@@ -166,7 +190,7 @@ public final class Patches {
      *
      * @param unwritten the record that is written with the release
      */
-    String reason(@Nullable StoredRecord unwritten) {
+    String reasonForRelease(@Nullable StoredRecord unwritten) {
         return betweenSteps || (unwritten != null && isProgress(unwritten))
                 ? RunReason.BETWEEN_STEPS
                 : RunReason.IN_STEP + PatchMarks.of(patchesOfAllOwners);
@@ -184,13 +208,14 @@ public final class Patches {
     @Nullable
     Halt handOver() {
         long now = execution.now();
-        long since = reason.handedOverSince().orElse(now);
+        long since = claimedReason.handedOverSince().orElse(now);
         if (now - since > MAX_HANDOVER_MILLIS) {
             return null;
         }
         long due = now + 1 + ThreadLocalRandom.current().nextLong(MAX_HANDOVER_DELAY_MILLIS);
-        // A cancelled run that waits would be due at once.
+        // The store makes a cancelled run due at once if it is released as waiting, which would skip the delay.
         RunState state = execution.run.cancelled() ? RunState.RUNNING : RunState.WAITING;
-        return execution.halt(state, due, reason(null) + RunReason.HANDED_OVER + since, null);
+        return execution.halt(
+                state, due, reasonForRelease(/* unwritten= */ null) + RunReason.HANDED_OVER + since, null);
     }
 }

@@ -25,8 +25,15 @@ import org.jspecify.annotations.Nullable;
  * necessary and records the outcome. If the execution has halted, {@link #release} gives the run up, so that it can
  * resume later. To <em>compensate</em> a run is to cancel its unfinished children and call the undo methods of its
  * steps.
+ *
+ * <p>Any access to the store may throw a {@link Halt} too, after which the run is released instead of ended.
  */
 public final class RunEnding {
+    /** The position of a record that belongs to the run as a whole, and to no step or wait. */
+    private static final int WHOLE_RUN = 0;
+
+    private static final String COMPENSATION = "the compensation";
+
     private final Execution execution;
     private final StoredRun run;
     private final RunOwner engine;
@@ -82,40 +89,41 @@ public final class RunEnding {
 
     /** Throws a halt if the run is cancelled, or must not end with the outcome of its body. */
     private void haltUnlessOutcomeIsFinal(@Nullable Throwable failure) {
-        execution.checkHalt();
+        execution.rethrowHalt();
+        // A replay has to reach the record of the cancellation, so the time that the body has read precedes it.
         if (execution.isCancelled()) {
             execution.recordClock();
         }
         // A failure right after a timed-out wait need not be a bug. Ask before the position moves on.
         boolean hasTimedOut = execution.waits.hasTimedOutAt(execution.position());
+        // The end of the body takes a position like a step, at which a cancellation can be recorded.
         execution.moveTo(execution.history().nextPosition());
         // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
-        execution.checkCancel();
+        execution.haltIfCancelled();
         if (failure == null) {
             return;
         }
-        execution.checkOutcome(failure);
-        // If the history continues, earlier code has begun to compensate the run, or the code does not fit.
+        execution.haltUnlessRecordable(failure);
+        // Both calls halt if their case applies. They are skipped if the history continues, because earlier code has
+        // then begun to compensate the run, or the code does not fit.
         if (execution.history().isOver()) {
             ChildRetries.recordIfRequested(execution, failure, execution.clock());
-            execution.bugs.check(failure, hasTimedOut);
+            execution.bugs.blockIfBug(failure, hasTimedOut);
         }
     }
 
     private void endAsCancelled() throws Throwable {
         execution.clearHalt();
+        execution.beginUndo();
         compensate();
         finish(RunState.CANCELLED, "cancelled", null, Execution.EMPTY);
     }
 
     private void endAsFailed(Throwable failure) throws Throwable {
         if (execution.needsCompensation()) {
-            execution.recordClock();
-            execution.beginUndo();
-            // The UNDO record, at position 0, marks the beginning of the compensation.
-            if (execution.replay(0, "the compensation", null) == null) {
-                execution.append(execution.record(0, Kind.UNDO, "the compensation", 0, failure, encodeReport(failure)));
-            }
+            execution.recordClock(); // As before a cancellation.
+            execution.beginUndo(); // The next write already stores the run as compensating.
+            replayOrRecordUndo(failure);
             compensate();
         } else {
             ChildRetention.extend(execution, failure, execution.now() + retention(RunState.FAILED));
@@ -124,6 +132,14 @@ public final class RunEnding {
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));
         if (execution.background) {
             engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
+        }
+    }
+
+    /** The {@code UNDO} record marks the beginning of the compensation, and has the failure that has caused it. */
+    private void replayOrRecordUndo(Throwable failure) {
+        if (execution.replay(WHOLE_RUN, COMPENSATION, /* arguments= */ null) == null) {
+            execution.append(execution.record(
+                    WHOLE_RUN, Kind.UNDO, COMPENSATION, /* attempt= */ 0, failure, encodeReport(failure)));
         }
     }
 
@@ -137,10 +153,11 @@ public final class RunEnding {
 
     /** Cancels the children and calls the undo methods. These are recorded like steps, so a crash loses no progress. */
     private void compensate() throws Throwable {
-        execution.beginUndo();
         execution.children.cancelUnfinished();
         List<Undo> newestFirst = new ArrayList<>(execution.undos);
-        if (execution.history().isReordered()) { // The steps have happened in the order of their positions.
+        // The list has the order of this execution's calls. If the replay has made them out of turn, only the positions
+        // show the order in which the steps were really executed.
+        if (execution.history().isReordered()) {
             newestFirst.sort(Comparator.comparingInt(Undo::position).reversed());
         }
         for (Undo each : newestFirst) {
@@ -156,13 +173,14 @@ public final class RunEnding {
     /** Writes the last record and releases the run in one commit, which also sends a child's outcome to its parent. */
     private void finish(RunState state, String reason, @Nullable Throwable failure, byte[] payload) {
         if (!execution.history().isOver()) {
-            throw execution.mismatch("its end");
+            throw Mismatches.halt(execution, "its end");
         }
 
-        StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
+        StoredRecord last = execution.record(
+                WHOLE_RUN, Kind.END, execution.bugs.origin(failure), /* attempt= */ 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
         long keep = retention(state);
-        execution.notifyListeners(last.index(), /* durable= */ false);
+        execution.beforeWrite(last.index());
         engine.tests()
                 .remember(run, state, keep, reason, last, execution.history().records());
         Runnable release = () -> engine.store().release(run, state, execution.now() + keep, reason, last);
@@ -183,8 +201,8 @@ public final class RunEnding {
         // A failed run that an operator can retry, being neither compensated nor a child, is retained for keepFailed.
         boolean allowsRetry =
                 state == RunState.FAILED && !execution.isUndoing() && ParentLink.in(execution.records()) == null;
-        // The application may reuse the key after keep, so the retention must not depend on whether the children that
-        // were not awaited happened to have ended.
+        // The application may rely on reusing a key after keep. A run with unawaited children is compensated only if
+        // one of them still runs. Its retention must not depend on that chance, so it is always keep.
         boolean mustFreeKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
         return allowsRetry && !mustFreeKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
     }
@@ -196,15 +214,10 @@ public final class RunEnding {
     Outcome release(Halt stop) {
         execution.leaveBody();
         Throwable cause = stop.getCause();
-        boolean blocked = stop.state == RunState.BLOCKED;
-        // A blocked run may be replayed and blocked again many times. It gets a further BLOCK record only if that
-        // differs from the earlier ones.
-        boolean hasNewReason = blocked && execution.history().sameBlock(stop.reason) == null;
-        boolean needsRecord = hasNewReason || (blocked && isLastBlockOutdated());
-        // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
-        boolean owned = engine.release(run, needsRecord ? withBlockRecord(stop) : stop);
-        if (owned && (hasNewReason || (blocked && execution.isRetried()))) {
-            engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
+        if (stop.state == RunState.BLOCKED) {
+            releaseAsBlocked(stop);
+        } else {
+            engine.release(run, stop);
         }
         if (cause instanceof InterruptedException && !execution.background) {
             Thread.currentThread().interrupt();
@@ -217,13 +230,27 @@ public final class RunEnding {
     }
 
     /**
+     * Releases a blocked run. Such a run may be replayed and blocked again many times. So it gets a further {@code
+     * BLOCK} record only if that says something new, and a further event only for a new reason or in answer to an
+     * operator's retry.
+     */
+    private void releaseAsBlocked(Halt stop) {
+        boolean hasNewReason = execution.history().sameBlock(stop.reason) == null;
+        boolean wasOwner = engine.release(run, hasNewReason || isLastBlockOutdated() ? withBlockRecord(stop) : stop);
+        // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
+        if (wasOwner && (hasNewReason || execution.isRetried())) {
+            engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), stop.getCause());
+        }
+    }
+
+    /**
      * Returns whether the history ends with a {@code BLOCK} record that no longer shows whether the run is between
-     * steps, or which step a retry would repeat.
+     * steps (in its {@code attempt}), or which step a retry would repeat (in its {@code position}).
      */
     private boolean isLastBlockOutdated() {
         StoredRecord block = execution.history().lastBlock();
         return block != null
-                && (block.attempt() != execution.patches.betweenStepsFlag()
+                && (block.attempt() != execution.patches.attemptOfBlockRecord()
                         || block.position() != execution.bugs.blockingStep());
     }
 
@@ -240,7 +267,7 @@ public final class RunEnding {
                 execution.bugs.blockingStep(),
                 Kind.BLOCK,
                 stop.reason,
-                execution.patches.betweenStepsFlag(),
+                execution.patches.attemptOfBlockRecord(),
                 cause,
                 cause == null ? Execution.EMPTY : encodeReport(cause));
         return new Halt(stop.state, stop.due, stop.reason, cause, record);

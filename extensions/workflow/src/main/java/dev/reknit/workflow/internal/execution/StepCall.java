@@ -47,8 +47,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A plain step is recorded after it has run, so a crash in between repeats it. An atomic step writes its result in
  * the transaction of its attempt, so its changes and its record commit together or not at all.
+ *
+ * <p>The payload of each attempt and outcome begins with the {@link Fingerprint} of the arguments, by which a replay
+ * recognizes the call.
  */
 public final class StepCall implements DurableAttempts {
+    /**
+     * The step in which this thread is. {@link #begin} sets it for the body's thread, which runs the policies. {@link
+     * #attempt} sets it again, because a timeout or hedge may run an attempt on another thread.
+     */
     private static final ThreadLocal<@Nullable StepCall> CURRENT = new ThreadLocal<>();
 
     private final Execution execution;
@@ -101,7 +108,8 @@ public final class StepCall implements DurableAttempts {
         this.self = self;
         this.arguments = arguments;
         fingerprint = Fingerprint.of(arguments);
-        execution.allowOtherOrder(operation.stepName(), fingerprint);
+        // A loop over a set or map may make its calls in another order than the history has.
+        execution.order.acceptOutOfTurn(operation.stepName(), fingerprint);
         outcomeBeforeRetry = execution.takeSetAside(operation.stepName(), fingerprint);
         position = execution.nextPosition(outcomeBeforeRetry);
         try {
@@ -145,16 +153,19 @@ public final class StepCall implements DurableAttempts {
 
     // ---- Replay
 
-    /** Replays the records of this call, and returns whether it still has to run. */
+    /**
+     * Replays the records of this call, and returns whether it still has to run. The call has no records, or some
+     * failed attempts, and then perhaps an outcome.
+     */
     public boolean begin() {
         long due = 0;
         boolean hasUnsavedResult = false;
         for (StoredRecord record = replayNext(); record != null; record = replayNext()) {
             if (record.kind() == Kind.ATTEMPT) {
                 countFailedAttempt(record);
-                due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES); // See attemptPayload.
+                due = nextAttemptDue(record);
             } else if (record.kind() == Kind.UNSAVED && isUnsavedStepRetried()) {
-                hasUnsavedResult = true; // The step has returned a result that could not be encoded.
+                hasUnsavedResult = true;
             } else {
                 outcome = record;
                 return false;
@@ -165,6 +176,7 @@ public final class StepCall implements DurableAttempts {
             outcome = execution.append(execution.copy(outcomeBeforeRetry));
             return false;
         }
+        // The last case is a crash during the step, which has left no record.
         boolean mayHaveRunBefore =
                 hasUnsavedResult || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep();
         awaitAttempt(execution.isRetried() ? 0 : due, mayHaveRunBefore); // An operator's retry skips the delay.
@@ -179,12 +191,15 @@ public final class StepCall implements DurableAttempts {
     }
 
     /**
-     * Returns whether an operator has retried a step whose result was not saved, so that the step runs again. An atomic
-     * step is not repeated, because it has committed.
+     * Returns whether a replay skips an {@code UNSAVED} record. Such a record says that the step has returned a result
+     * that cannot be encoded. It blocks the run, until an operator's retry repeats the step.
      */
     private boolean isUnsavedStepRetried() {
-        return execution.continuesAt(position)
-                || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);
+        boolean wasRepeatedEarlier = execution.continuesAt(position);
+        // An atomic step is not repeated, because it has committed.
+        boolean isRetriedNow =
+                execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic;
+        return wasRepeatedEarlier || isRetriedNow;
     }
 
     private boolean isBug(StoredRecord record) {
@@ -247,14 +262,14 @@ public final class StepCall implements DurableAttempts {
 
     /** Runs an attempt and writes its result in one transaction. Sets {@link #outcome} only if that commits. */
     private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
-        AtomicStep unit = new AtomicStep();
+        AtomicStep step = new AtomicStep();
         lock.lock();
         try {
             if (isOver()) {
                 throw new RefusedCallException("The step " + operation.stepName() + " has ended already");
             }
             staged = null;
-            Object result = unit.run(() -> {
+            Object result = step.run(() -> {
                 AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
                 transaction.delegateLimit(); // The step's own annotation sets the lock timeout.
                 transaction.nameAfter(operation.label);
@@ -265,14 +280,14 @@ public final class StepCall implements DurableAttempts {
                 }
                 return value;
             });
-            if (unit.isCommitted()) {
+            if (step.isCommitted()) {
                 outcome = execution.noteDurable(Objects.requireNonNull(staged));
             }
             return result;
         } catch (Exception failure) {
             // If the result was written, the exception stems from the commit, which may still have taken effect.
             if (staged != null && outcome == null) {
-                haltUnlessRolledBack(failure, unit.isCommitted());
+                haltUnlessRolledBack(failure, step.isCommitted());
             }
             haltOnContention(failure);
             throw failure;
@@ -297,7 +312,7 @@ public final class StepCall implements DurableAttempts {
      */
     private void haltOnContention(Exception failure) {
         if (CommitFailures.isContention(failure)) {
-            throw execution.suspend(Execution.STORE_RETRY_MILLIS, null);
+            throw execution.suspendWithDelay(null);
         }
     }
 
@@ -308,7 +323,7 @@ public final class StepCall implements DurableAttempts {
     private void haltUnlessRolledBack(Exception failure, boolean keptInMemory) {
         if (keptInMemory || CommitFailures.isOfStore(failure) || storeHasFurtherRecord()) {
             execution.engine.report(failure);
-            throw execution.suspend(Execution.STORE_RETRY_MILLIS, failure);
+            throw execution.suspendWithDelay(failure);
         }
     }
 
@@ -340,7 +355,7 @@ public final class StepCall implements DurableAttempts {
         lock.lock();
         try {
             if (outcome == null) {
-                execution.checkOutcome(failure);
+                execution.haltUnlessRecordable(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
                 countFailedAttempt(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
                 awaitAttempt(due, /* mayHaveActed= */ true);
@@ -351,8 +366,9 @@ public final class StepCall implements DurableAttempts {
     }
 
     /**
-     * Returns the payload that records a failed attempt: the due time of the next one, and a report of the exception.
-     * Omits the stack trace if the previous attempt threw an exception of the same class.
+     * Returns the part of a failed attempt's payload that follows the fingerprint: the due time of the next attempt,
+     * and a report of the exception. Omits the stack trace if the previous attempt threw an exception of the same
+     * class.
      */
     private byte[] attemptPayload(long due, @Nullable Throwable failure) {
         byte[] report = failure == null
@@ -365,6 +381,10 @@ public final class StepCall implements DurableAttempts {
                 .array();
     }
 
+    private static long nextAttemptDue(StoredRecord attempt) {
+        return ByteBuffer.wrap(attempt.payload()).getLong(Fingerprint.BYTES);
+    }
+
     // ---- Recording and delivering the outcome
 
     /** Records the outcome that the policies have settled on, unless an atomic attempt has committed. */
@@ -374,7 +394,7 @@ public final class StepCall implements DurableAttempts {
         execution.setStep(null);
         lock.lock();
         try {
-            execution.checkHalt();
+            execution.rethrowHalt();
             if (outcome == null && failure == null) {
                 outcome = appendReturn(value);
             } else if (outcome == null && failure != null) {
@@ -397,7 +417,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     private StoredRecord appendFailure(Throwable failure) {
-        execution.checkOutcome(failure);
+        execution.haltUnlessRecordable(failure);
         if (isUndoCall()) {
             throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
         }
@@ -438,12 +458,16 @@ public final class StepCall implements DurableAttempts {
         }
     }
 
+    /** Creates a record of the current attempt, and puts the fingerprint before its payload. */
     private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
         return execution.record(
                 position, kind, operation.stepName(), failed + 1, failure, fingerprint.followedBy(payload));
     }
 
-    /** Returns or throws the decoded outcome, so that the first execution sees what a replay will see. */
+    /**
+     * Returns or throws the decoded outcome, so that the first execution sees what a replay will see. Before that,
+     * {@code continueAfterStep} fixes the time that the body sees next.
+     */
     public @Nullable Object deliver() throws Throwable {
         StoredRecord record = Objects.requireNonNull(outcome);
         if (isUndoCall()) {
@@ -455,7 +479,8 @@ public final class StepCall implements DurableAttempts {
         Object value = decode(record);
         if (record.kind() == Kind.UNSAVED) {
             registerUndo(null);
-            execution.checkCancel();
+            // Each replay blocks the run here again, so a cancellation has to take effect before that.
+            execution.haltIfCancelled();
             throw blockAsUnsaved(value);
         }
         if (record.kind() == Kind.FAILURE) {
@@ -470,7 +495,8 @@ public final class StepCall implements DurableAttempts {
         if (record.kind() == Kind.RESULT && undo != null) {
             registerUndo(decode(record)); // A second copy, which the body cannot change.
         }
-        execution.noteReceived(operation.values, record, Fingerprint.BYTES);
+        // The result may have a set or map that changes the order of later calls.
+        execution.order.noteReceived(operation.values, record, Fingerprint.BYTES);
         execution.continueAfterStep(record, null);
         return value;
     }

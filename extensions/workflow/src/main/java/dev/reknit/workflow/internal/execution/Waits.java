@@ -42,12 +42,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A sleep has one {@code SLEEP} record. A wait for a message ends with a {@code MESSAGE} or {@code TIMEOUT} record,
  * which follows an {@code AWAIT} record with the due time only if the run really had to wait.
+ *
+ * <p>A wait is measured from the {@linkplain BodyClock#waitStart time that the body has read}, if it has read one,
+ * since it may have computed the duration from that time.
  */
 public final class Waits {
     private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
 
     /** The number of received messages from which a run counts as a loop, whose replay is costly. */
     private static final int LOOP_MESSAGES = 5;
+
+    /** A time in the past, for a wait that has no reason to keep its thread. */
+    private static final long PARKS_AT_ONCE = Long.MIN_VALUE;
 
     private static final String SLEEP = "Workflows.sleep";
     private static final String DEADLINE = "Workflows.awaitFirst";
@@ -102,38 +108,45 @@ public final class Waits {
         int position = execution.nextPosition();
         StoredRecord record = replay(position, SLEEP);
         long due = WaitRecords.dueIn(
-                record != null ? record : appendDueTime(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
+                record != null
+                        ? record
+                        : appendDueTime(position, SLEEP, execution.clock().waitStart() + millis));
         if (execution.isLive()) {
-            // No earlier execution can have passed a sleep that is not over, so none has begun the next step.
-            if (execution.now() < due) {
-                execution.patches.setBetweenSteps(true);
-            }
-            await(due, "", SLEEP_METHOD);
-        }
-        // Do not check for cancellation once the sleep is over, because an earlier execution may have begun the next
-        // step. That step handles the cancellation, so that it is compensated.
-        if (!execution.isLive() || execution.now() < due) {
-            execution.checkCancel();
+            awaitEndOfSleep(due);
+        } else {
+            execution.haltIfCancelled(); // The history may have a cancellation during this sleep.
         }
         execution.continueAfterWait(due);
+    }
+
+    private void awaitEndOfSleep(long due) {
+        // No earlier execution can have passed a sleep that is not over, so none has begun the next step. The run may
+        // therefore take a patch.
+        if (execution.now() < due) {
+            execution.patches.noteBetweenSteps();
+        }
+        await(due, /* reason= */ "", SLEEP_METHOD);
+        // Only a cancellation ends the wait early. Once the sleep is over, an earlier execution may have begun the next
+        // step. That step then handles a cancellation, so that it is compensated.
+        if (execution.now() < due) {
+            execution.haltIfCancelled();
+        }
     }
 
     public <T> Optional<T> receive(String topic, Class<T> type, Duration timeout) {
         long millis = signedMillis(timeout);
         int position = execution.nextPosition();
         Values values = workflow.valuesOf(type);
-        // Any stored message is in time for a wait that begins now, even if its sender's clock was ahead.
-        boolean beginsNow = millis >= 0 && execution.isWaitStartNow();
+        boolean beginsNow = millis >= 0 && execution.clock().isWaitStartNow();
         // If the message has another type, the check blocks the run before the message is consumed.
         StoredRecord record = replayOrReceive(
-                new MessageWait(position, topic, RECEIVE_METHOD, ""),
-                execution.waitStart() + millis,
-                beginsNow,
+                new MessageWait(position, topic, RECEIVE_METHOD, /* children= */ "", beginsNow),
+                execution.clock().waitStart() + millis,
                 message -> decode(message, type, values));
         T value = null;
         if (record.kind() == Kind.MESSAGE) {
             value = decode(record, type, values);
-            execution.noteReceived(values, record, WaitRecords.ID_BYTES);
+            execution.order.noteReceived(values, record, WaitRecords.ID_BYTES);
         }
         execution.continueAfterWait(record.time());
         return Optional.ofNullable(value);
@@ -142,24 +155,35 @@ public final class Waits {
     /** Records and returns the time at which a series of waits for children ends. A wait must follow at once. */
     long recordDeadline(Duration timeout) {
         int position = execution.nextPosition();
-        long due = execution.waitStart() + signedMillis(timeout);
+        long due = execution.clock().waitStart() + signedMillis(timeout);
         StoredRecord record = replay(position, DEADLINE);
-        return WaitRecords.dueIn(record != null ? record : appendDueTime(position, Kind.SLEEP, DEADLINE, due));
+        return WaitRecords.dueIn(record != null ? record : appendDueTime(position, DEADLINE, due));
     }
 
     /** Waits for the outcome of any child, and returns the record of its message or of the timeout. */
     StoredRecord receiveOutcome(long due, Method called, String children) {
         StoredRecord record = replayOrReceive(
-                new MessageWait(execution.nextPosition(), Message.INTERNAL, called, children),
+                new MessageWait(execution.nextPosition(), Message.INTERNAL, called, children, /* beginsNow= */ false),
                 due,
-                /* beginsNow= */ false,
                 message -> {});
         execution.continueAfterWait(record.time());
         return record;
     }
 
-    /** A wait for a message, with the method that the body has called, and the labels of any awaited children. */
-    private record MessageWait(int position, String topic, Method called, String children) {
+    /**
+     * A wait for a message.
+     *
+     * @param called the method that the body has called
+     * @param children the labels of the awaited children, if any
+     * @param beginsNow whether the timeout is measured from a time of this execution. Any message that is already
+     *     stored is then in time, even if its sender's clock was ahead
+     */
+    private record MessageWait(int position, String topic, Method called, String children, boolean beginsNow) {
+        /** Returns the name of the wait's records, which is also the reason of the parked run. */
+        String recordName() {
+            return StoredRun.RECEIVING + topic;
+        }
+
         /** Returns the payload of the {@code AWAIT} record. */
         byte[] payload(long due) {
             byte[] text = children.getBytes(StandardCharsets.UTF_8);
@@ -174,12 +198,10 @@ public final class Waits {
      * Returns the record of a message or timeout. A new message must pass a check before it is recorded.
      *
      * @param deadline the due time, unless an earlier execution has recorded one
-     * @param beginsNow whether the first read accepts any stored message, even one that was sent after the due time
      */
-    private StoredRecord replayOrReceive(
-            MessageWait request, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
+    private StoredRecord replayOrReceive(MessageWait request, long deadline, Consumer<StoredRecord> check) {
         int position = request.position;
-        String name = StoredRun.RECEIVING + request.topic;
+        String name = request.recordName();
         long due = deadline;
         boolean hasAwaitRecord = false;
         StoredRecord record = replay(position, name);
@@ -189,11 +211,11 @@ public final class Waits {
             record = replay(position, name);
         }
         if (record == null) {
-            Message message = awaitMessage(request, due, hasAwaitRecord, beginsNow);
+            Message message = awaitMessage(request, due, hasAwaitRecord);
             if (message == null) {
-                record = execution.record(position, Kind.TIMEOUT, name, 0, null, new byte[0]);
+                record = execution.record(position, Kind.TIMEOUT, name, Execution.EMPTY);
             } else {
-                record = execution.record(position, Kind.MESSAGE, name, 0, null, withId(message));
+                record = execution.record(position, Kind.MESSAGE, name, withId(message));
                 check.accept(record);
             }
             execution.append(record);
@@ -206,56 +228,67 @@ public final class Waits {
         return record;
     }
 
-    /** Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. */
-    private @Nullable Message awaitMessage(MessageWait request, long due, boolean hasAwaitRecord, boolean beginsNow) {
-        execution.checkLive();
+    /**
+     * Returns the next message, or null after the timeout. Halts instead of waiting if that is safe.
+     *
+     * @param isResumed whether an earlier execution has begun this wait, and has written its {@code AWAIT} record
+     */
+    private @Nullable Message awaitMessage(MessageWait request, long due, boolean isResumed) {
+        execution.haltIfOnlyReplaying();
         mailbox().beginWait(request.topic);
-        // A loop first keeps its thread, for a time that grows with the cost of a replay. It does not if an earlier
-        // execution has begun this wait, as after a restart, since each further crash would count against the run.
-        boolean isFreshWaitOfLoop = !hasAwaitRecord && received.size() >= LOOP_MESSAGES;
-        long keepsThreadUntil =
-                isFreshWaitOfLoop ? execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS : Long.MIN_VALUE;
-        boolean isRecorded = hasAwaitRecord;
+        long keepsThreadUntil = isResumed ? PARKS_AT_ONCE : loopKeepsThreadUntil();
+        boolean hasAwaitRecord = isResumed;
         while (true) {
-            execution.checkCancel();
+            execution.haltIfCancelled();
             // Check the time before reading, so that no message that arrived in time is missed.
             boolean expired = execution.now() >= due;
-            Message message = readMessage(request.topic, beginsNow && !isRecorded ? Long.MAX_VALUE : due);
+            boolean acceptsAnyMessage = request.beginsNow && !hasAwaitRecord;
+            Message message = readMessage(request.topic, acceptsAnyMessage ? Long.MAX_VALUE : due);
             if (message != null || expired) {
                 mailbox().endWait();
                 return message;
             }
-            parkOrWaitOnThread(request, due, keepsThreadUntil, isRecorded);
-            isRecorded = true;
+            boolean canUnwind = Unwinding.isSafe(workflow, request.called);
+            boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
+            if (!hasAwaitRecord) {
+                appendAwait(request, due, keepsThread);
+                hasAwaitRecord = true;
+            }
+            if (execution.isCancelled() || !canUnwind) {
+                // The run is not parked. If it is cancelled, this returns at once, and the next round halts.
+                awaitMessageOnThread(request.topic, due, /* until= */ due);
+            } else if (keepsThread) {
+                awaitMessageOnThread(request.topic, due, /* until= */ Math.min(due, keepsThreadUntil));
+                // A loop gives up its thread if an operator has paused the store.
+                if (execution.accessStore(execution.engine.store()::isPaused)) {
+                    throw execution.park(due, request.recordName());
+                }
+            } else {
+                throw execution.park(due, request.recordName());
+            }
         }
     }
 
     /**
-     * Appends the {@code AWAIT} record unless it exists. Then parks the run, or waits on this thread until it is worth
-     * checking again for a message, the timeout or a cancellation.
-     *
-     * @param keepsThreadUntil the time until which the run prefers its thread to being parked
+     * Returns the time until which a new wait prefers its thread to being parked. Only a loop of messages does, for a
+     * time that grows with the cost of a replay. A resumed wait does not, because it writes no further record: each
+     * crash while it keeps its thread would count as a claim without progress, and a few of those block the run.
      */
-    private void parkOrWaitOnThread(MessageWait request, long due, long keepsThreadUntil, boolean isRecorded) {
-        String topic = request.topic;
-        String name = StoredRun.RECEIVING + topic;
-        boolean canUnwind = Unwinding.isSafe(workflow, request.called);
-        boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
-        if (!isRecorded) {
-            StoredRecord await = execution.record(request.position, Kind.AWAIT, name, 0, null, request.payload(due));
-            execution.noteDurable(
-                    keepsThread ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
-        }
-        boolean mayPark = !execution.isCancelled() && canUnwind;
-        if (mayPark && !keepsThread) {
-            throw execution.park(due, name);
-        }
-        long until = mayPark ? Math.min(due, keepsThreadUntil) : due;
+    private long loopKeepsThreadUntil() {
+        return received.size() >= LOOP_MESSAGES
+                ? execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS
+                : PARKS_AT_ONCE;
+    }
+
+    /** Records the due time of a wait. A loop that keeps its thread notes that, so that it is shown as waiting. */
+    private void appendAwait(MessageWait request, long due, boolean keepsThread) {
+        StoredRecord await = execution.record(request.position, Kind.AWAIT, request.recordName(), request.payload(due));
+        execution.noteDurable(keepsThread ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
+    }
+
+    /** Returns at the time {@code until}, after a cancellation, or once a message that was sent in time is stored. */
+    private void awaitMessageOnThread(String topic, long due, long until) {
         awaitOnThread(until, /* forChild= */ topic.equals(Message.INTERNAL), () -> readMessage(topic, due) != null);
-        // A loop gives up its thread if an operator has paused the store.
-        if (mayPark && execution.accessStore(execution.engine.store()::isPaused)) {
-            throw execution.park(due, name);
-        }
     }
 
     private @Nullable Message readMessage(String topic, long sentBy) {
@@ -293,8 +326,8 @@ public final class Waits {
         return record;
     }
 
-    private StoredRecord appendDueTime(int position, Kind kind, String name, long due) {
-        return execution.append(execution.record(position, kind, name, 0, null, bytes(due)));
+    private StoredRecord appendDueTime(int position, String name, long due) {
+        return execution.append(execution.record(position, Kind.SLEEP, name, bytes(due)));
     }
 
     // ---- Received messages and timeouts, for other classes
@@ -347,7 +380,8 @@ public final class Waits {
      * @param called the method that the body has called
      */
     void await(long due, String reason, Method called) {
-        execution.checkLive();
+        execution.haltIfOnlyReplaying();
+        // An undo method runs after the body has ended, so no frame of the body can notice the halt.
         if (!execution.isCancelled()
                 && due - execution.now() > MAX_THREAD_WAIT_MILLIS
                 && (execution.isUndoing() || Unwinding.isSafe(workflow, called))) {
@@ -356,12 +390,16 @@ public final class Waits {
         awaitOnThread(due, /* forChild= */ false, () -> false);
     }
 
-    /** Returns at the due time, after a cancellation, or once {@code endsEarly} is true. */
+    /**
+     * Returns at the due time, after a cancellation, or once {@code endsEarly} is true. A shutdown or an interrupt
+     * before or during the wait halts the execution instead.
+     */
     private void awaitOnThread(long due, boolean forChild, BooleanSupplier endsEarly) {
-        execution.checkOutcome(null);
+        execution.haltIfStopping();
         if (execution.isCancelled() || execution.now() >= due) {
             return;
         }
+        // Only one run that is suspected of crashing processes executes at a time. This one now lets the next begin.
         execution.engine.clearSuspect(execution.run);
         RunOwner.Wait wait = execution.engine.beginWait(forChild);
         try (wait) {
@@ -372,13 +410,13 @@ public final class Waits {
                 sleepUntil(due, endsEarly);
             }
         }
-        execution.checkOutcome(null);
-        execution.refresh();
+        execution.haltIfStopping();
+        execution.refresh(); // The run may have been cancelled during the wait, or have another owner.
     }
 
     private void awaitSimulated(Simulation simulation, long due, BooleanSupplier endsEarly) {
         BooleanSupplier isOver = () -> {
-            execution.checkOutcome(null);
+            execution.haltIfStopping();
             execution.refresh();
             return execution.isCancelled() || endsEarly.getAsBoolean();
         };
@@ -388,7 +426,7 @@ public final class Waits {
                 ended = simulation.await(TimeUnit.MILLISECONDS.toNanos(due - execution.now()), isOver);
             }
         } catch (InterruptedException interrupt) {
-            throw execution.suspend(0, interrupt);
+            throw execution.suspend(interrupt);
         }
     }
 
@@ -409,9 +447,9 @@ public final class Waits {
             try {
                 hasMessage = execution.engine.sleep(due - execution.now(), arrivals);
             } catch (InterruptedException interrupt) {
-                throw execution.suspend(0, interrupt);
+                throw execution.suspend(interrupt);
             }
-            execution.checkOutcome(null);
+            execution.haltIfStopping();
         }
     }
 

@@ -2,6 +2,8 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.PatchMarks;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -46,6 +48,11 @@ public abstract class WorkflowVersion {
 
     public byte[] startPayload(@Nullable Object[] arguments) {
         return Misuses.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
+    }
+
+    /** Creates the first record of a run, with a payload from {@link #startPayload}. */
+    public static StoredRecord startRecord(long time, byte[] payload) {
+        return new StoredRecord(/* index= */ 0, /* position= */ 0, Kind.START, "", time, /* attempt= */ 0, "", payload);
     }
 
     /** Creates the row of a run. {@code claims}, also its first epoch, is 1 if the caller executes it, otherwise 0. */

@@ -33,7 +33,10 @@ public record ParentLink(String workflow, String key, int attempt) {
 
     private static final String PREFIX = "parent ";
 
-    /** The prefix after a retry. Releases that would send the first attempt's id do not know it, and leave the run. */
+    /**
+     * The prefix after a retry. An earlier release would send the outcome with the id of the first attempt. It does not
+     * know this prefix, and so leaves the run to other processes.
+     */
     private static final String RETRIED = "retried by " + PREFIX;
 
     private static final char SEPARATOR = '\t';
@@ -67,7 +70,9 @@ public record ParentLink(String workflow, String key, int attempt) {
 
     public StoredRecord toRecord(long time) {
         String name = (attempt == 1 ? PREFIX : RETRIED) + workflow + SEPARATOR + key;
-        return new StoredRecord(1, -1, Kind.PATCH, name, time, attempt == 1 ? 0 : attempt, "", new byte[0]);
+        int storedAttempt = attempt == 1 ? 0 : attempt; // The method "in" reads 0 as the first attempt.
+        return new StoredRecord(
+                /* index= */ 1, /* position= */ -1, Kind.PATCH, name, time, storedAttempt, "", new byte[0]);
     }
 
     /** Runs the write that ends a child, and sends the outcome to its parent in the same commit. */

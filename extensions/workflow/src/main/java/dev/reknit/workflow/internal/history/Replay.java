@@ -177,20 +177,25 @@ public final class Replay {
         }
     }
 
-    /** Exchanges the records of the steps at two positions within a range, and their places. */
-    private void swap(int first, int last, List<StoredRecord> range) {
+    /**
+     * Exchanges the places of the steps at two positions. The range then has the records of the called step first,
+     * those of the expected step last, and all others in between.
+     */
+    private void swap(int expected, int called, List<StoredRecord> range) {
         List<StoredRecord> swapped = new ArrayList<>();
-        range.stream().filter(each -> isOfStep(each) && each.position() == last).forEach(swapped::add);
         range.stream()
-                .filter(each -> !isOfStep(each) || (each.position() != first && each.position() != last))
+                .filter(each -> isOfStep(each) && each.position() == called)
                 .forEach(swapped::add);
         range.stream()
-                .filter(each -> isOfStep(each) && each.position() == first)
+                .filter(each -> !isOfStep(each) || (each.position() != expected && each.position() != called))
+                .forEach(swapped::add);
+        range.stream()
+                .filter(each -> isOfStep(each) && each.position() == expected)
                 .forEach(swapped::add);
         Collections.copy(range, swapped);
-        int place = placeOf(first);
-        places.put(first, placeOf(last));
-        places.put(last, place);
+        int place = placeOf(expected);
+        places.put(expected, placeOf(called));
+        places.put(called, place);
     }
 
     /** Returns the position that determines the body's time and randomness after the call with a position. */

@@ -21,15 +21,15 @@ public final class UnreadMessages {
     private UnreadMessages() {}
 
     /** Returns the unread messages for a key, oldest first and without their payloads. The key may have no run. */
-    public static List<Message> of(RunStore store, String name, String key) {
-        List<Message> sent = store.inbox().list(name, key);
-        StoredRun run = sent.isEmpty() ? null : store.find(name, key);
+    public static List<Message> of(RunStore store, String workflow, String key) {
+        List<Message> sent = store.inbox().list(workflow, key);
+        StoredRun run = sent.isEmpty() ? null : store.find(workflow, key);
         return run == null ? sent : among(sent, store.index().records(run));
     }
 
     /**
-     * Returns the messages that are not in a history. Without the encryption key, a record shows only the name of its
-     * message, and then stands for the oldest one with that name.
+     * Returns the messages that are not in a history. Without the encryption key, a record shows only the topic of its
+     * message, and then stands for the oldest one with that topic.
      */
     public static List<Message> among(List<Message> sent, List<StoredRecord> history) {
         return withInternal(sent, history).stream()
@@ -51,9 +51,12 @@ public final class UnreadMessages {
         }
         List<Message> unread = new ArrayList<>();
         for (Message each : sent) {
-            // Each encrypted record accounts for one message of its name; the messages beyond that count are unread.
-            if (!received.contains(each.id())
-                    && encryptedByName.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum) < 0) {
+            if (received.contains(each.id())) {
+                continue;
+            }
+            // Each encrypted record accounts for one message of its topic; the messages beyond that count are unread.
+            int recordsLeft = encryptedByName.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum);
+            if (recordsLeft < 0) {
                 unread.add(each);
             }
         }

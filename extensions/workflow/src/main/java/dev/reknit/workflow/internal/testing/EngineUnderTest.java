@@ -34,7 +34,10 @@ public final class EngineUnderTest implements TestSupport {
     /** The threads that wait for the followed time. */
     private final Set<Thread> sleepersOfTest = ConcurrentHashMap.newKeySet();
 
-    /** Null unless a test controls the time, or adds to it. */
+    /**
+     * Starts due runs when the test's time moves, and remembers ended ones. Null unless a test controls the time, or
+     * adds to it.
+     */
     private volatile @Nullable SimulatedRuns simulated;
 
     /** The test whose time the engine followed when the thread's current background task was submitted. */

@@ -43,7 +43,10 @@ public final class MockedSteps implements TestSupport.Mocks {
     /** How often this execution has called each method. A replay counts alike, and so finds the same outcomes. */
     private final Map<Method, Integer> calls = new HashMap<>();
 
-    /** The first step that a mock has answered although the history has its record next. */
+    /**
+     * The first step that a mock has answered although the history has its record next. The replay then blocks the run,
+     * and {@link #explain} names this step as the cause.
+     */
     private @Nullable Method skipped;
 
     /** Identifies the n-th call of a method in a run. {@code earlierRecords} differs after each continuation. */
@@ -107,7 +110,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         if (step == null) {
             return MockitoAccess.call(mock, method, arguments);
         }
-        execution.checkHalt();
+        execution.rethrowHalt();
         int before = execution.position();
         Call call = nextCall(method);
         Outcome outcome = earlierOutcome(mock, call);
@@ -119,6 +122,7 @@ public final class MockedSteps implements TestSupport.Mocks {
             outcomes(mock).put(call, Stubbed.of(outcome, method));
         }
         noteIfSkipped(step, method);
+        // Like a real step, a failed one needs no compensation if its changes would have been rolled back.
         boolean isRolledBack = outcome.failure() != null
                 && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
         if (!step.undo().isEmpty() && !isRolledBack) {
@@ -165,7 +169,7 @@ public final class MockedSteps implements TestSupport.Mocks {
                 && !Objects.requireNonNull(mockito).isSpy(mock)) {
             return;
         }
-        execution.checkLive();
+        execution.haltIfOnlyReplaying();
         execution.enterStep();
         try {
             MockitoAccess.call(mock, undo.method(), undo.arguments().toArray());

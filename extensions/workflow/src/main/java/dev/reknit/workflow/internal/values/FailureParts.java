@@ -98,17 +98,22 @@ public final class FailureParts {
         boolean inheritsNoState = Stream.<Class<?>>iterate(jdkSuperclass, Objects::nonNull, Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredFields()))
                 .allMatch(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0);
-        return jdkSuperclass != type
+        boolean isPlainClassOutsideJdk = jdkSuperclass != type
                 && jdkSuperclass != Record.class
                 && (jdkSuperclass == Object.class
                         || (Modifier.isAbstract(jdkSuperclass.getModifiers()) && inheritsNoState))
-                && !type.isAnonymousClass()
-                && !AutoCloseable.class.isAssignableFrom(type)
-                && !Executor.class.isAssignableFrom(type)
-                && !type.isAnnotationPresent(Checkpointed.class)
-                && !LibraryTypes.invokesAnyMethod(type)
+                && !type.isAnonymousClass();
+        return isPlainClassOutsideJdk
+                && !isResourceOrDurable(type)
+                && !LibraryTypes.invokesAnyMethod(type) // Stored data must not be able to run arbitrary code.
                 && declared.stream()
                         .anyMatch(each -> each.isAssignableFrom(type)
                                 || each.getPackageName().equals(type.getPackageName()));
+    }
+
+    private static boolean isResourceOrDurable(Class<?> type) {
+        return AutoCloseable.class.isAssignableFrom(type)
+                || Executor.class.isAssignableFrom(type)
+                || type.isAnnotationPresent(Checkpointed.class);
     }
 }

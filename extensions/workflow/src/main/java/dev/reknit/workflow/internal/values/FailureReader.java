@@ -53,6 +53,8 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         if (!(tree instanceof Object[] node)) {
             return tree;
         }
+        // After its kind, an exception has its class, own fields and inherited fields; an object its class and fields;
+        // an array its class and elements; an address its host name and bytes; and a container its elements.
         return switch ((String) node[0]) {
             case FailureParts.EXCEPTION -> readException((String) node[1], (Map<?, ?>) node[2], (Map<?, ?>) node[3]);
             case FailureParts.VALUE -> values.decode((byte[]) node[1], 0);
@@ -85,7 +87,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         Object[] trace = (Object[]) inherited.get(JdkFields.TRACE);
         Class<? extends Throwable> type =
                 loadOrFindRenamed(name, () -> namedByCallers(trace)).asSubclass(Throwable.class);
-        Values values = ofStep.within(type);
+        Values values = ofStep.within(type); // Also allows the types that the fields of the exception declare.
         Map<String, @Nullable Object> restored = new HashMap<>();
         for (Map.Entry<?, ?> each : inherited.entrySet()) {
             restored.put((String) each.getKey(), readNode(each.getValue(), values, Set.of()));

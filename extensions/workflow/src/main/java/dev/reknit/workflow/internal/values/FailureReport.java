@@ -28,6 +28,10 @@ public record FailureReport(String type, @Nullable String message, String trace)
     private static final int SERIALIZED = 5;
     private static final int TREE = 6;
     private static final int OMITTED = 7;
+
+    /** An offset beyond every payload, for the kinds of record without a report. */
+    private static final int NO_REPORT = Integer.MAX_VALUE;
+
     private static final int MAX_INFLATED = 1 << 20;
     private static final int MAX_MESSAGE = 16_384;
     private static final int MAX_TRACE = 32_768;
@@ -45,7 +49,7 @@ public record FailureReport(String type, @Nullable String message, String trace)
             case FAILURE -> Fingerprint.BYTES;
             case ATTEMPT -> Fingerprint.BYTES + Long.BYTES;
             case UNDO, END, BLOCK -> 0;
-            default -> Integer.MAX_VALUE;
+            default -> NO_REPORT;
         };
         if (record.error().isEmpty() || record.payload().length <= from) {
             return null;
@@ -112,10 +116,10 @@ public record FailureReport(String type, @Nullable String message, String trace)
         return Values.PLAIN.encode(new @Nullable Object[] {
             type,
             message,
-            null,
+            null, // This part and the next are those of LegacyFailures.
             new LinkedHashMap<>(),
             deflate(trace.getBytes(StandardCharsets.UTF_8)),
-            null,
+            null, // SERIALIZED, which only an earlier release wrote.
             tree == null ? null : deflate(tree),
             omitted
         });

@@ -187,8 +187,8 @@ final class FailureWriter {
     /** Returns the value in the encoding of durable state; null if it cannot be written or read in that encoding. */
     private byte @Nullable [] tryEncode(Object value) {
         try {
-            byte[] bytes = values.encode(value, this::checkLibraryObject);
-            values.decode(bytes, 0);
+            byte[] bytes = values.encode(value, this::requireEncodable);
+            values.decode(bytes, 0); // Throws if the value cannot be read back.
             return bytes;
         } catch (RuntimeException | LinkageError unsupported) {
             return null;
@@ -200,7 +200,7 @@ final class FailureWriter {
      * fields that encoding would mishandle. It saves them, secrets included, if the class is not serializable.
      * Otherwise it drops them, even if the exception's message needs them.
      */
-    private Object checkLibraryObject(Object object) {
+    private Object requireEncodable(Object object) {
         if (Credentials.isRequest(object.getClass())) {
             throw new IllegalArgumentException("a request");
         }
@@ -279,7 +279,7 @@ final class FailureWriter {
     /** Returns an array with the given head, and then the node of each element; null if it exceeds the budget. */
     private @Nullable Object containerNode(
             List<String> head, Stream<?> elements, Class<?> variableType, Set<Class<?>> declared) {
-        List<?> all = elements.limit(MAX_BYTES).toList();
+        List<?> all = elements.limit(MAX_BYTES).toList(); // This many elements exceed the budget anyway.
         if (!reserveBytes(all.size() * Long.BYTES)) {
             return null;
         }

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes one exception, and then parses the bytes for the values of its fields, for {@link JdkFields}. The caller
- * calls {@link #next} for each field of a class, and then {@link #endLevel}, from {@link Throwable} downwards.
+ * Serializes one exception, and then parses the bytes for the values of its fields, for {@link JdkFields}. Reflection
+ * cannot read the private fields of the JDK's classes. The caller calls {@link #next} for each field of a class, and
+ * then {@link #endLevel}, from {@link Throwable} downwards.
  *
  * <p>Each object in a field is added to a list, and the stream gets only its index as a string, such as "2". So that
  * object need not be serializable. The grammar is that of the Java Object Serialization Specification, section 6.4.
@@ -41,7 +42,7 @@ final class FieldCapturingStream extends ObjectOutputStream {
         try {
             writeObject(failure);
         } catch (IOException | RuntimeException ofSubclass) {
-            // The fields of the JDK's classes have been written first.
+            // A subclass has failed to write itself. The JDK's fields precede its own, so the bytes have them.
         }
         flush();
         in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));

@@ -56,7 +56,8 @@ final class FieldInjectingStream extends ObjectInputStream {
     protected Class<?> resolveClass(ObjectStreamClass level) throws IOException, ClassNotFoundException {
         if (level.getName().equals(END)) {
             exception = (Throwable) readObject();
-            // Deserialization assigns the fields at once if a subclass reads itself, and otherwise at its end.
+            // If a subclass has its own readObject, the JDK's fields are already assigned, so abort before that method
+            // runs. Otherwise they are assigned only at the end, and the deserialization must continue.
             if (readsItself(type)) {
                 throw new IOException("the fields of the JDK's classes are complete");
             }

@@ -39,7 +39,10 @@ final class TableOrder implements UnaryOperator<Object> {
         }
     };
 
+    /** Whether unlinked tables keep their class. It turns true at the first object whose fields declare one. */
     private boolean keepsUnlinked;
+
+    // What the value has contained so far: a table of several keys, a Java record, and a table whose order is lost.
     private boolean hasTable;
     private boolean hasRecord;
     private @Nullable Object unordered;
@@ -129,10 +132,10 @@ final class TableOrder implements UnaryOperator<Object> {
     private static boolean dependsOnProcess(Object table, Collection<?> keys) {
         return isJdkImmutable(table)
                 || table instanceof IdentityHashMap<?, ?>
-                || !keys.stream().allMatch(each -> each instanceof String || each instanceof UUID || isNumber(each));
+                || !keys.stream().allMatch(each -> each instanceof String || each instanceof UUID || isIntegral(each));
     }
 
-    private static boolean isNumber(@Nullable Object key) {
+    private static boolean isIntegral(@Nullable Object key) {
         return key instanceof Integer || key instanceof Long || key instanceof Character;
     }
 }

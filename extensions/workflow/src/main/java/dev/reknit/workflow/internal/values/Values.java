@@ -39,6 +39,7 @@ public final class Values {
     private static final CallShape VALUE =
             CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
 
+    /** Whether this thread's decoding keeps the order. The package {@code execution} sets this condition once. */
     private static volatile BooleanSupplier threadKeepsOrder = () -> false;
 
     public final @Nullable ClassLoader loader;
