@@ -87,6 +87,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
 
     /** Whether a class must be woven even though it does not mention Reknit. */
     boolean concerns(String name, byte[] classFile) {
+        // letPass refuses a class that a decision on another class has meanwhile made relevant.
         return weaver().mayConcern(classFile, superclass -> false) || !weaver.letPass(name);
     }
 

@@ -56,7 +56,7 @@ public final class MemberAccesses extends MethodVisitor {
          */
         public @Nullable Object origin;
 
-        /** Whether no branch precedes this instruction. */
+        /** Whether no branch precedes this instruction, and the method has no exception handler. */
         public boolean unconditional;
 
         /** Whether the instruction yields a value that is not discarded by a {@code pop}. */
@@ -247,7 +247,9 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitLabel(Label label) {
         visitedLabels.add(label);
-        // At a jump target or a handler, continue with the stack height that was recorded for it.
+        // At a jump target or a handler, continue with the stack height that was recorded for it. If that is greater,
+        // the
+        // negative number of popped slots raises the height.
         adjustStack(height - heightsAtTargets.getOrDefault(label, height), 0);
     }
 }

@@ -6,10 +6,12 @@ import dev.reknit.weaver.model.Origin.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application of a class, as opposed to its libraries. It is defined by where the classes come from.
+ * The application of a class, as opposed to its libraries. It is defined by where the classes come from. {@link #has}
+ * tells whose code is checked as the user's, and {@link #weaves} which classes of the state are woven.
  *
  * @param home the origin of the class
- * @param prefix selects further classes by the {@link PackageRule}; null if that rule does not apply
+ * @param prefix selects further classes by the deprecated {@link PackageRule}, for example {@code com.acme.} for
+ *     {@code com.acme.shop.Cart}; null if that rule does not apply
  */
 public record Application(
         ClassIndex index, Origin home, @Nullable String prefix) {

@@ -81,7 +81,7 @@ public final class Durability {
         List<String> errors = new ArrayList<>();
         for (Problem each : plan.problems()) {
             if (each.code() == WeaveCode.ANNOTATION_LEFT_TO_ASPECTJ) {
-                return plan;
+                return plan; // AspectJ has woven the class, and this weaver leaves it unchanged.
             }
             if (each.severity() == Problem.Severity.ERROR
                     && each.member().isEmpty()
@@ -114,6 +114,7 @@ public final class Durability {
                 plan.journal());
     }
 
+    /** Returns whether a class inherits {@code @Checkpointed} and has no class file, as one generated at run time. */
     private static boolean isGeneratedSubclass(ClassModel type, ClassIndex index) {
         return index.tryRead(type.name()) == null
                 && index.annotation(type, PolicyAnnotation.CHECKPOINTED.descriptor())

@@ -113,7 +113,7 @@ final class Origins {
      * Whether an annotation comes from an interface, an abstract method or a composed annotation. The class's author
      * may not know of it, and may be unable to fix its errors.
      */
-    boolean isElsewhere(Applied applied) {
+    boolean isFromInterfaceOrComposed(Applied applied) {
         String from = applied.inheritedFrom();
         if (from != null && from.endsWith(RESILIENT)) {
             // Its parts count as written in its place.

@@ -72,15 +72,20 @@ public final class Selection {
 
     private final List<ClassPlan.FieldPlan> fields = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
-    /** The class's valid {@code @Checkpointed}, or null; set by {@link #selectDurability}. */
-    private @Nullable Applied durable;
-    /** The valid {@code @Redundant} of a durable class, or null; set by {@link #selectReplicas}. */
-    private @Nullable Applied replicas;
-    /** Whether the journal has the calls or their effects, or null; set by {@link #selectDurability}. */
-    private @Nullable JournalChoice journal;
 
-    /** The per-method policy that the class's {@code @Checkpointed} implies; null if there is none. */
+    // The results of the class's annotations. select() sets them before it looks at any member.
+
+    /** The class's {@code @Checkpointed}; null if it has none, or that annotation has an error. */
+    private @Nullable Applied durable;
+    /** The policy that {@link #durable} implies for each method; null if {@code durable} is null. */
     private @Nullable Applied checkpointed;
+    /** The class's {@code @Redundant}; null if it has none, that annotation has an error, or it is not durable. */
+    private @Nullable Applied replicas;
+    /**
+     * Whether the journal holds the calls or their effects; null for a class without {@code @Checkpointed}. The value
+     * is immutable, so {@link #validate} replaces it to add the replay hazards of each method.
+     */
+    private @Nullable JournalChoice journal;
 
     private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, boolean hints) {
         this.hints = hints;
@@ -155,8 +160,8 @@ public final class Selection {
         Checks.check(subject, found);
         warnOfInheritedChanges(subject, found);
         if (!found.hasErrors()) {
-            journal = JournalChoice.of(subject, journaledMethods(), found);
-            checkReplay(subject, found);
+            JournalChoice choice = JournalChoice.of(subject, journaledMethods(), found);
+            journal = checkReplay(choice, subject, found);
         }
         problems.addAll(found.all());
         if (!found.hasErrors()) {
@@ -179,35 +184,37 @@ public final class Selection {
     }
 
     /**
-     * Runs the replay checks. If the class logs effects, the findings are kept as hazards for the runtime to report,
-     * because configuration can still replicate the class, which requires replay.
+     * Checks whether the calls of a class or method can be replayed, and returns the choice to continue with. A class
+     * that logs calls gets the findings as problems. For a class that logs effects, they become <i>hazards</i> in the
+     * returned choice, which the runtime reports if configuration replicates the class and so requires replay.
      */
-    private void checkReplay(Subject subject, Problems found) {
-        JournalChoice choice = journal;
-        if (choice == null) {
-            return;
-        }
+    private static JournalChoice checkReplay(JournalChoice choice, Subject subject, Problems found) {
         if (choice.logsEffects()) {
             Problems hazards = new Problems();
             ReplayCheck.check(subject, hazards);
-            journal = choice.with(hazards.all());
-        } else {
-            ReplayCheck.check(subject, found);
-            if (choice.fallback()) {
-                ReplayFallback.check(subject, String.valueOf(choice.reason()), found.all(), found);
-            }
+            return choice.with(hazards.all());
         }
+        ReplayCheck.check(subject, found);
+        if (choice.fallback()) { // The class did not ask for replay, but has state that only replay can restore.
+            ReplayFallback.check(subject, String.valueOf(choice.reason()), found.all(), found);
+        }
+        return choice;
     }
 
     private List<MethodModel> journaledMethods() {
         List<MethodModel> journaled = new ArrayList<>();
         for (MethodModel each : type.methods()) {
-            if (isDeclared(each)
-                    && new MethodPlan(each, lookup.policiesOf(each, checkpointed, new Problems())).isJournaled()) {
+            if (isDeclared(each) && isJournaled(each)) {
                 journaled.add(each);
             }
         }
         return journaled;
+    }
+
+    /** Looks ahead at the policies of a method. Their problems are reported later, by {@link #selectMethod}. */
+    private boolean isJournaled(MethodModel method) {
+        List<Applied> applied = lookup.policiesOf(method, /* checkpointed= */ null, new Problems());
+        return new MethodPlan(method, applied).isJournaled();
     }
 
     /** Handles {@code @Redundant} on the class, which gives each durable object several replicas. */
@@ -245,11 +252,13 @@ public final class Selection {
      * and forwarders, and guarding those as well as their target would multiply the policies.
      */
     private boolean isDeclared(MethodModel method) {
-        boolean isBody = type.isWoven() && method.name().startsWith(Marks.PREFIX);
+        boolean isAddedByWeaving = type.isWoven() && method.name().startsWith(Marks.PREFIX);
+        // Kotlin compiles an inline suspend function twice, and gives the copy this suffix.
+        boolean isCopyForInlining = method.name().endsWith("$$forInline");
         return !method.isInitializer()
                 && ((method.access() & GENERATED) == 0 || isReified(method))
-                && !method.name().endsWith("$$forInline")
-                && !isBody
+                && !isCopyForInlining
+                && !isAddedByWeaving
                 && !Forwarders.contain(type, method);
     }
 
@@ -268,6 +277,7 @@ public final class Selection {
         Problems ofRules = new Problems();
         List<Applied> applied = lookup.policiesOf(method, checkpointed, ofRules);
         if (PolicyLookup.hasBody(method) && !promisesDurabilityOrAtomicity(new MethodPlan(method, applied))) {
+            // Warn if the method overrides a journaled or atomic method, and so loses a guarantee that it should keep.
             problems.addAll(unapplied.ofOverriddenMethod(method));
         }
         if (method.isSuspend()) {
@@ -321,43 +331,48 @@ public final class Selection {
     }
 
     /**
-     * Adds a method to the plan, unless it has an error. An invalid annotation from an interface, abstract method or
-     * composed annotation is dropped instead, so that the other policies still apply.
+     * Validates the policies of a method, and guards it, refuses it or leaves it unchanged. An error in an annotation
+     * from an interface, abstract method or composed annotation is only a warning, since the class's author may be
+     * unable to fix it. That annotation is dropped, and the other policies still apply.
      *
      * @param ofRules the problems that arose when the weaving rules were merged with the annotations
      */
     private void addMethod(MethodModel method, List<Applied> applied, Problems ofRules) {
-        int firstProblemOfMethod = problems.size();
-        problems.addAll(ofRules.all());
+        List<Problem> ofMethod = new ArrayList<>(ofRules.all());
         boolean canWeave = !ofRules.hasErrors();
         List<Applied> valid = new ArrayList<>();
         for (Applied each : applied) {
+            // No further problem is added for this case: validate() reports a missing @Checkpointed on the class, and
+            // selectDurability() has reported an invalid one.
             boolean lacksDurableClass = each.guard() == PolicyAnnotation.JOURNALED && durable == null;
-            if (validate(method, each) && !lacksDurableClass) {
+            if (validate(method, each, ofMethod) && !lacksDurableClass) {
                 valid.add(each);
-            } else if (!origins.isElsewhere(each)) {
+            } else if (!origins.isFromInterfaceOrComposed(each)) {
                 canWeave = false;
             }
         }
+        problems.addAll(ofMethod);
         List<Applied> active = PolicyLookup.withoutUnusedQualifiers(method, valid);
         if (canWeave && !active.isEmpty()) {
             warnOfCallerLookups(method, active.get(0));
             methods.add(planMethod(method, active));
         } else if (!canWeave && mustNotRunUnguarded(new MethodPlan(method, applied)) && PolicyLookup.hasBody(method)) {
-            refused.add(Durability.refused(type, method, errorsSince(firstProblemOfMethod)));
+            refused.add(Durability.refused(type, method, reasonForRefusal(ofMethod)));
         }
     }
 
-    /** Checks one policy of a method, records its problems, and returns whether it has no error. */
-    private boolean validate(MethodModel method, Applied applied) {
+    /** Checks one policy of a method, adds its problems to {@code ofMethod}, and returns whether it has no error. */
+    private boolean validate(MethodModel method, Applied applied, List<Problem> ofMethod) {
         // Hints are optional only for call policies, which form the attempts tier.
         Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
         Subject subject = new Subject(type, method, null, applied.values(), index);
         Checks.check(subject, found);
-        checkReplay(subject, found);
+        if (journal != null) {
+            journal = checkReplay(journal, subject, found);
+        }
         for (Problem each : found.all()) {
-            Problem reported = origins.isElsewhere(applied) ? each.asWarning() : each;
-            problems.add(applied.withRule(reported));
+            Problem reported = origins.isFromInterfaceOrComposed(applied) ? each.asWarning() : each;
+            ofMethod.add(applied.withRule(reported));
         }
         return !found.hasErrors();
     }
@@ -371,8 +386,8 @@ public final class Selection {
     }
 
     /** Returns the error messages of a method, or the error messages of its class if the method has none. */
-    private String errorsSince(int from) {
-        List<String> own = errorLines(problems.subList(from, problems.size()));
+    private String reasonForRefusal(List<Problem> ofMethod) {
+        List<String> own = errorLines(ofMethod);
         return String.join("; ", own.isEmpty() ? errorLines(problems) : own);
     }
 
@@ -421,6 +436,10 @@ public final class Selection {
                 lockFreeAlternates(plan));
     }
 
+    /**
+     * Returns the alternates of an atomic method that may run without its locks. There are none if the method restores
+     * its arguments on failure, because a call without locks does not copy the arguments.
+     */
     private List<String> lockFreeAlternates(MethodPlan plan) {
         Applied atomic = plan.applied(PolicyAnnotation.ATOMIC);
         Applied redundant = plan.applied(PolicyAnnotation.REDUNDANT);
@@ -467,6 +486,7 @@ public final class Selection {
 
     // ---- fields and marker annotations
 
+    /** Checks the annotations of a field, and plans its policy, which can only be {@code @Redundant}. */
     private void selectField(FieldModel field) {
         checkMarker(FormerNames.class, field.annotations(), field);
         checkMarker(Key.class, field.annotations(), field);
@@ -481,12 +501,12 @@ public final class Selection {
                 if (!found.hasErrors()) {
                     fields.add(new ClassPlan.FieldPlan(field, applied));
                 }
-                return;
+                return; // A field has at most one policy.
             }
         }
     }
 
-    /** Checks an annotation that adds no guard, but affects what is saved. */
+    /** Checks an annotation that adds no guard of its own, on the class or on a field. */
     private void checkMarker(
             Class<? extends Annotation> mark, List<AnnotationModel> declared, @Nullable FieldModel field) {
         Optional<AnnotationModel> own = AnnotationModel.find(declared, Type.getDescriptor(mark));

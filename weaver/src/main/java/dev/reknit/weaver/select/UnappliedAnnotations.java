@@ -121,7 +121,7 @@ final class UnappliedAnnotations {
         for (Applied each : applied) {
             Problems found = new Problems();
             Subject subject = new Subject(type, method, null, each.values(), index);
-            if (each.source() == Applied.Source.METHOD && !origins.isElsewhere(each)) {
+            if (each.source() == Applied.Source.METHOD && !origins.isFromInterfaceOrComposed(each)) {
                 found.error(subject, reason);
             } else {
                 found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason);

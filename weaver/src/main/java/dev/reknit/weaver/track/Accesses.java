@@ -27,7 +27,7 @@ final class Accesses {
     /** The field references of each class, until {@link #finish} resolves them. */
     private final Map<String, List<MemberReference>> named = new TreeMap<>();
 
-    /** The field names for which {@link #isByHandles} holds. */
+    /** The field names for which {@link #mayBeWrittenIndirectly} holds. */
     private final Set<String> namesUsedByHandles = new HashSet<>();
     /** For each class, another class that is already woven and calls its write barrier. */
     private final Map<String, String> wovenAccessors = new ConcurrentHashMap<>();
@@ -46,7 +46,7 @@ final class Accesses {
     /** Adds a class of the build, whether or not it will be woven. */
     void add(String name, RawClassFile pool, byte[] classFile) {
         named.computeIfAbsent(name, none -> new ArrayList<>()).addAll(nonPlatformFields(pool));
-        if (FieldChoice.usesHandles(classFile)) {
+        if (FieldChoice.mayWriteIndirectly(classFile)) {
             namesUsedByHandles.addAll(pool.strings());
         }
         for (MemberReference each : pool.methods()) {
@@ -125,7 +125,7 @@ final class Accesses {
     private boolean isPackageOrProtectedState(MemberReference declared) {
         return index.find(declared.owner())
                 .map(type -> field(type, declared))
-                .filter(field -> FieldChoice.isNear(field) && State.has(field))
+                .filter(field -> FieldChoice.isPackagePrivateOrProtected(field) && State.has(field))
                 .isPresent();
     }
 
@@ -138,7 +138,7 @@ final class Accesses {
     }
 
     /** Returns whether {@link #finish} has been called. */
-    boolean isKnown() {
+    boolean isFinished() {
         return isFinished;
     }
 
@@ -146,12 +146,12 @@ final class Accesses {
      * Returns whether a field of this name may be written by reflection or a handle, or a reference to it is
      * unresolved.
      */
-    boolean isByHandles(String field) {
+    boolean mayBeWrittenIndirectly(String field) {
         return namesUsedByHandles.contains(field);
     }
 
     /** Returns the classes, other than the declaring one, that write a field or read a mutable value from it. */
-    Set<String> of(MemberReference declared) {
+    Set<String> accessorsOf(MemberReference declared) {
         return byField.getOrDefault(declared, Set.of());
     }
 
@@ -159,7 +159,7 @@ final class Accesses {
      * Returns the fields of other classes that a class writes or reads a mutable value from, as a map from reference to
      * declaration. Before {@link #finish}, the class is analysed on demand.
      */
-    Map<MemberReference, MemberReference> by(ClassModel type, byte[] classFile) {
+    Map<MemberReference, MemberReference> accessedBy(ClassModel type, byte[] classFile) {
         String name = type.name();
         if (isFinished) {
             return byAccessor.getOrDefault(name, Map.of());
@@ -193,17 +193,14 @@ final class Accesses {
         return byAccessor.containsKey(name);
     }
 
-    /**
-     * Returns a class outside the given class's nest that was woven to log its writes to fields of the given class, or
-     * null if there is none.
-     */
+    /** Returns another class that is already woven, and calls the write barrier of the given class; or null. */
     @Nullable
-    String wovenFor(String name) {
+    String wovenAccessorOf(String name) {
         return wovenAccessors.get(name);
     }
 
     /** Returns one line of text for each accessing class and field. */
-    Set<String> names() {
+    Set<String> describe() {
         Set<String> names = new TreeSet<>();
         byAccessor.forEach((name, fields) ->
                 fields.values().forEach(each -> names.add(name + " " + each.owner() + "." + each.name())));

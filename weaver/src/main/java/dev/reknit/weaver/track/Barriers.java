@@ -35,7 +35,7 @@ final class Barriers extends Operands {
     private final TrackedNest nest;
     private final Escapes escapes;
     private final TouchRules touchRules;
-    private final OpenFields unloggedFields;
+    private final OpenFields openFields;
     private final Body body;
     private final BarrierEmitter emit;
 
@@ -70,12 +70,12 @@ final class Barriers extends Operands {
         }
     }
 
-    Barriers(MethodVisitor next, TrackedNest nest, Escapes escapes, OpenFields unloggedFields, Body body) {
+    Barriers(MethodVisitor next, TrackedNest nest, Escapes escapes, OpenFields openFields, Body body) {
         super(next, body.version(), body.isConstructor());
         this.nest = nest;
         this.escapes = escapes;
         this.touchRules = escapes.touches();
-        this.unloggedFields = unloggedFields;
+        this.openFields = openFields;
         this.body = body;
         this.emit = new BarrierEmitter(next, body.log(), body.locals());
         this.construction = new Construction(body.isConstructor());
@@ -136,7 +136,7 @@ final class Barriers extends Operands {
         if (touchRules.isCursor(descriptor)) {
             emit.beforeCursorRead();
         }
-        boolean isUnloggedMutable = unloggedFields.isUsed(Opcodes.GETFIELD, owner, name, descriptor);
+        boolean isUnloggedMutable = openFields.isUsed(Opcodes.GETFIELD, owner, name, descriptor);
         if (isUnloggedMutable && mayPreexist(operand(0))) {
             emit.beforeUnloggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
@@ -167,13 +167,13 @@ final class Barriers extends Operands {
         int valueSlots = Type.getType(descriptor).getSize();
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         if (declaring != null) {
-            beforeLoggedWrite(declaring, owner, declaring.field(name, descriptor), valueSlots);
-        } else if (unloggedFields.isUsed(Opcodes.PUTFIELD, owner, name, descriptor)) {
+            beforeLoggedWrite(declaring, owner, declaring.loggedField(name, descriptor), valueSlots);
+        } else if (openFields.isUsed(Opcodes.PUTFIELD, owner, name, descriptor)) {
             if (mayPreexist(operand(valueSlots))) {
                 emit.beforeUnloggedWrite(valueSlots);
             }
         } else if (touchRules.isEnabled()
-                && unloggedFields.isStateOutsideNest(owner, name, descriptor)
+                && openFields.isStateOutsideNest(owner, name, descriptor)
                 && mayPreexist(operand(valueSlots))) {
             emit.beforeWriteOutsideNest(valueSlots);
         }

@@ -30,7 +30,7 @@ final class Clones extends MethodVisitor {
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         if (name.equals("clone") && descriptor.equals(DESCRIPTOR) && isOfObject(owner)) {
-            if (nest.marks(type.name())) {
+            if (nest.hasMark(type.name())) {
                 copied(Names.MARKED);
                 super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "newborn", "()J", false);
                 super.visitMethodInsn(Opcodes.INVOKEINTERFACE, Names.MARKED, Names.MARK, "(J)V", true);

@@ -25,6 +25,7 @@ final class ConstructorFields extends MethodVisitor {
     /** Whether the last instruction has constructed a plain object. */
     private boolean isMonitor;
 
+    /** Whether a {@code new Object} has been seen whose constructor call is still to come. */
     private boolean createsObject;
 
     /** Whether the current expression has passed a comparator or clock to a constructor or factory. */

@@ -14,8 +14,8 @@ final class Decisions {
     private final Map<String, TrackedNest> nests = new HashMap<>();
     private final Map<String, TrackingDecisions.Failure> failures = new HashMap<>();
 
-    /** The classes that stay unwoven, or that only get barriers for other nests. */
-    private final NameHashes passed = new NameHashes();
+    /** The classes that will never be tracked: they stay unwoven, or only get barriers for other nests. */
+    private final NameHashes leftUntracked = new NameHashes();
 
     /** For each class, the number of other nests for which it needs barriers. */
     private final Map<String, Integer> foreignNestCounts = new HashMap<>();
@@ -29,16 +29,16 @@ final class Decisions {
     /**
      * Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, or must be woven for one.
      */
-    synchronized boolean letPass(String name) {
+    synchronized boolean leaveUntracked(String name) {
         if (nests.containsKey(name) || foreignNestCounts.containsKey(name)) {
             return false;
         }
-        passed.add(name);
+        leftUntracked.add(name);
         return true;
     }
 
-    synchronized boolean hasPassed(String name) {
-        return passed.contains(name);
+    synchronized boolean isLeftUntracked(String name) {
+        return leftUntracked.contains(name);
     }
 
     /** Returns the tracked nest of a class; null if the class is undecided or untracked. */
@@ -53,7 +53,7 @@ final class Decisions {
     synchronized @Nullable TrackedNest publish(NestMembers classes, TrackedNest nest) {
         for (String each : classes.members().keySet()) {
             TrackedNest other = nests.get(each);
-            if (other != null || passed.contains(each)) {
+            if (other != null || leftUntracked.contains(each)) {
                 return other;
             }
         }
@@ -67,8 +67,8 @@ final class Decisions {
      * Returns whether a class is already woven or left unwoven, so that it can no longer get barriers for further
      * nests.
      */
-    synchronized boolean isDone(String name) {
-        return passed.contains(name) || wovenWith.containsKey(name);
+    synchronized boolean isWovenOrSkipped(String name) {
+        return leftUntracked.contains(name) || wovenWith.containsKey(name);
     }
 
     /**
@@ -77,7 +77,7 @@ final class Decisions {
      */
     synchronized boolean requireBarriers(Collection<String> classes) {
         for (String each : classes) {
-            if (isDone(each)) {
+            if (isWovenOrSkipped(each)) {
                 return false;
             }
         }
@@ -108,7 +108,7 @@ final class Decisions {
         }
         wovenWith.put(name, nest);
         if (!own) {
-            passed.add(name);
+            leftUntracked.add(name);
         }
         return true;
     }
@@ -118,10 +118,11 @@ final class Decisions {
      * already woven or left unwoven without that rewrite.
      */
     synchronized boolean requireHelper(String name) {
-        if (!isDone(name)) {
+        if (!isWovenOrSkipped(name)) {
             helpers.add(name);
         }
         TrackedNest nest = wovenWith.get(name);
+        // All code of a nest with saved classes already consults the journal.
         return helpers.contains(name) || (nest != null && !nest.saved().isEmpty());
     }
 

@@ -23,6 +23,9 @@ import net.bytebuddy.jar.asm.Type;
  * such a value from one of its fields; for an array, only if that code may write to arrays or pass them on. Within
  * scopes, the holder is notified only if no scope is open on the holder's own durable object.
  *
+ * <p>An <i>open</i> field is a state field that the nest does not describe, such as a public field of another class. Only
+ * the runtime knows whether its object has a mark, so each access to it calls the runtime.
+ *
  * <p>A constructor also sets the object's initial mark, and omits the test while the object cannot have escaped. The
  * inserted code has no branch, so it needs no stack map frame.
  */
@@ -30,7 +33,7 @@ final class DirtyChecks extends Operands {
     /** The extra stack slots needed to keep the object below a two-slot value. */
     private static final int STACK = 2;
 
-    private final OpenFields unloggedFields;
+    private final OpenFields openFields;
     private final TrackedNest nest;
     private final ClassModel type;
     private final Code code;
@@ -53,14 +56,14 @@ final class DirtyChecks extends Operands {
      */
     DirtyChecks(
             MethodVisitor next,
-            OpenFields unloggedFields,
+            OpenFields openFields,
             Code code,
             boolean hasUnloggedArrayWrites,
             boolean writesArrays) {
-        super(next, unloggedFields.type().version(), code == Code.CONSTRUCTOR);
-        this.unloggedFields = unloggedFields;
-        this.nest = unloggedFields.nest();
-        this.type = unloggedFields.type();
+        super(next, openFields.type().version(), code == Code.CONSTRUCTOR);
+        this.openFields = openFields;
+        this.nest = openFields.nest();
+        this.type = openFields.type();
         this.code = code;
         this.hasUnloggedArrayWrites = hasUnloggedArrayWrites;
         this.writesArrays = writesArrays;
@@ -69,8 +72,8 @@ final class DirtyChecks extends Operands {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        if (code != Code.IN_SCOPES && unloggedFields.isUsedOfAnother(opcode, owner, name, descriptor)) {
-            accessUnloggedField(opcode, owner, name, descriptor);
+        if (code != Code.IN_SCOPES && openFields.isUsedOutsideNest(opcode, owner, name, descriptor)) {
+            accessOpenField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
             writeField(owner, name, descriptor);
         } else if (opcode == Opcodes.GETFIELD) {
@@ -80,11 +83,8 @@ final class DirtyChecks extends Operands {
         }
     }
 
-    /**
-     * Emits an access to a field that is not logged, followed by a call into the runtime, because only the runtime
-     * knows whether the object has a mark.
-     */
-    private void accessUnloggedField(int opcode, String owner, String name, String descriptor) {
+    /** Emits an access to an open field, followed by a call into the runtime unless the object is new. */
+    private void accessOpenField(int opcode, String owner, String name, String descriptor) {
         int slots = opcode == Opcodes.PUTFIELD ? Type.getType(descriptor).getSize() : 0;
         Kind object = operand(slots);
         if (isNew(object) || !isInitialized(object)) {
@@ -101,17 +101,20 @@ final class DirtyChecks extends Operands {
 
     /** Emits a field write, followed by the test of the mark if the undo log may miss the write. */
     private void writeField(String owner, String name, String descriptor) {
-        TrackedClass declaring = nest.writing(owner, name, descriptor);
+        TrackedClass declaring = nest.declaringNonFinal(owner, name, descriptor);
         Kind object = operand(Type.getType(descriptor).getSize());
-        if (declaring == null || !declaring.marked() || !mayBeVisible(object) || isLoggedInScope(object)) {
+        if (declaring == null || !declaring.hasMark() || !mayBeVisible(object) || isLoggedInScope(object)) {
             super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
             return;
         }
         putAndKeep(owner, name, descriptor);
-        // A constructor, and a write to a copied field, may run within a scope. The flag tells the runtime that an open
-        // scope then knows of the write, which it does not for an object that this method has created.
-        boolean mayRunInScope = code == Code.CONSTRUCTOR || declaring.field(name, descriptor) == null;
-        mv.visitInsn(mayRunInScope && !isNew(object) ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
+        boolean isCopiedField = declaring.loggedField(name, descriptor) == null;
+        // A constructor, and a write to a copied field, may use this same code within a scope.
+        boolean mayRunInScope = code == Code.CONSTRUCTOR || isCopiedField;
+        // If this argument is true and a scope is open, the runtime leaves the write to that scope. A scope does not
+        // cover an object that this method has created.
+        boolean isCoveredByOpenScope = mayRunInScope && !isNew(object);
+        mv.visitInsn(isCoveredByOpenScope ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
         callGenerated(declaring, owner, Names.WROTE, "Z");
     }
 
@@ -150,25 +153,39 @@ final class DirtyChecks extends Operands {
     /** Emits a field read, and notifies the holder if the value may be an untracked part that the code can change. */
     private void readField(String owner, String name, String descriptor) {
         boolean isArray = descriptor.startsWith("[");
-        boolean notifiesAlways = isArray ? hasUnloggedArrayWrites : code == Code.OUTSIDE_OF_SCOPES;
-        boolean notifiesIfNoOwnScope = code == Code.IN_SCOPES && (!isArray || writesArrays);
-        TrackedClass declaring = notifiesAlways || notifiesIfNoOwnScope ? nest.holding(owner, name, descriptor) : null;
-        if (declaring == null || !reportsPart(declaring, name) || !isInitialized(operand(0))) {
+        boolean notifiesAlways = mayChangeValueUnlogged(isArray);
+        boolean notifiesIfNoOwnScope = mayChangeValueInScope(isArray);
+        TrackedClass declaring =
+                notifiesAlways || notifiesIfNoOwnScope ? nest.declaringState(owner, name, descriptor) : null;
+        if (declaring == null || !reportsRead(declaring, name) || !isInitialized(operand(0))) {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             return;
         }
         getAndKeep(owner, name, descriptor);
         if (notifiesAlways) {
-            callGenerated(declaring, owner, Names.MET, "Ljava/lang/Object;");
+            callGenerated(declaring, owner, Names.MET, "Ljava/lang/Object;"); // Tests the mark, and calls the keeper.
         } else {
             String reading = "(" + Names.MARKED_DESCRIPTOR + "Ljava/lang/Object;)V";
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.KEEPER, "reading", reading, false);
         }
     }
 
+    /** Returns whether this code may change a value that it reads, without any undo log recording the change. */
+    private boolean mayChangeValueUnlogged(boolean isArray) {
+        return isArray ? hasUnloggedArrayWrites : code == Code.OUTSIDE_OF_SCOPES;
+    }
+
+    /**
+     * Returns whether this code runs in a scope and may change a value that it reads. The undo log covers that change,
+     * but the scope may be a call on another durable object than the holder's.
+     */
+    private boolean mayChangeValueInScope(boolean isArray) {
+        return code == Code.IN_SCOPES && (!isArray || writesArrays);
+    }
+
     /** Whether a field may lead to an untracked object, and its class has the method that notifies the holder. */
-    private static boolean reportsPart(TrackedClass declaring, String field) {
-        return declaring.met() && declaring.parts().contains(field);
+    private static boolean reportsRead(TrackedClass declaring, String field) {
+        return declaring.reportsReads() && declaring.reachingUntracked().contains(field);
     }
 
     /**
@@ -202,12 +219,12 @@ final class DirtyChecks extends Operands {
         boolean initializesThis = name.equals("<init>") && construction.recordConstructorCall();
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         if (initializesThis && owner.equals("java/lang/Object")) {
-            hideSelf();
+            markSelfHidden();
         }
         String self = type.name();
-        // After super(...), the topmost class with a mark sets the initial mark (Names.BORN).
-        boolean isTopmost = nest.marks(self) && !nest.subclasses().contains(self);
-        if (initializesThis && isTopmost && !owner.equals(self)) {
+        // The class that declares the mark field sets the initial mark, after super(...) but not after this(...).
+        boolean declaresMark = nest.hasMark(self) && !nest.inheritingMark().contains(self);
+        if (initializesThis && declaresMark && !owner.equals(self)) {
             mv.visitVarInsn(Opcodes.ALOAD, 0);
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, self, Names.BORN, "(L" + self + ";)V", false);
         }

@@ -15,13 +15,18 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Decides whether each field of a tracked nest is logged or copied. A field is logged if only woven code, in the nest
- * or woven for it, can write the field or expose an untracked object from it.
+ * Decides how each state field of a tracked nest is rolled back. A field is <i>logged</i> if all code that uses it has
+ * barriers, which write its old value to the undo log. Any other field is <i>copied</i> in advance. A final field has
+ * no old value; it counts as logged if its value is immutable, or if barriers see each read that hands the value out.
  *
- * @param handles whether code of the nest may write fields by reflection or handles, which no barrier sees
- * @param closed tests whether all code outside the nest that uses a package-private or protected field is woven for it
+ * <p>The class also answers what the declared type of a field says about its values.
+ *
+ * @param hasIndirectWrites whether code of the nest may write fields by reflection or handles, which no barrier sees
+ * @param areOutsideUsersWoven tests whether all code outside the nest that uses a package-private or protected field
+ *     gets barriers for it
  */
-record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, FieldModel> closed) {
+record FieldChoice(
+        ClassIndex index, boolean hasIndirectWrites, BiPredicate<ClassModel, FieldModel> areOutsideUsersWoven) {
     /** The constant pool entries that reveal field writes by reflection, handles, updaters or {@code Unsafe}. */
     private static final List<String> INDIRECT_WRITES = List.of(
             "findSetter",
@@ -36,13 +41,13 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
             "sun/misc/Unsafe",
             "jdk/internal/misc/Unsafe");
 
-    /** Returns a choice that logs only private fields. */
-    static FieldChoice ofPrivate(ClassIndex index, boolean handles) {
-        return new FieldChoice(index, handles, (type, field) -> false);
+    /** Returns an instance for a caller that only asks about declared types, which do not depend on a nest. */
+    static FieldChoice forTypeQueries(ClassIndex index) {
+        return new FieldChoice(index, /* hasIndirectWrites= */ false, (type, field) -> false);
     }
 
     /** Returns whether a class may write fields other than by {@code putfield}. */
-    static boolean usesHandles(byte[] classFile) {
+    static boolean mayWriteIndirectly(byte[] classFile) {
         return new RawClassFile(classFile).hasTextBeginning(INDIRECT_WRITES);
     }
 
@@ -62,13 +67,13 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
 
     private boolean isLogged(ClassModel type, FieldModel field) {
         if (field.isFinal()) {
-            return isShared(field.descriptor()) || hasOnlyWovenUsers(type, field);
+            return needsNoCopy(field.descriptor()) || hasOnlyWovenUsers(type, field);
         }
-        return !handles && hasOnlyWovenUsers(type, field);
+        return !hasIndirectWrites && hasOnlyWovenUsers(type, field);
     }
 
     private boolean hasOnlyWovenUsers(ClassModel type, FieldModel field) {
-        return isPrivate(field) || (isNear(field) && closed.test(type, field));
+        return isPrivate(field) || (isPackagePrivateOrProtected(field) && areOutsideUsersWoven.test(type, field));
     }
 
     /**
@@ -80,26 +85,33 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
     }
 
     /** Returns whether a field is a package-private or protected instance field. */
-    static boolean isNear(FieldModel field) {
+    static boolean isPackagePrivateOrProtected(FieldModel field) {
         return (field.access() & Opcodes.ACC_PUBLIC) == 0 && !isPrivate(field) && !field.isStatic();
     }
 
-    /** Returns whether a field's declared type does not determine whether its value is tracked. */
-    boolean isUncertain(FieldModel field) {
-        return !field.descriptor().startsWith("[") && !isShared(field.descriptor());
+    // ---- what a declared type says about its values
+
+    /**
+     * Returns whether only the runtime can tell if a field's value is tracked. That holds for every mutable type except
+     * arrays, which never are.
+     */
+    boolean isTrackingUncertain(FieldModel field) {
+        return !field.descriptor().startsWith("[") && !needsNoCopy(field.descriptor());
     }
 
     /** Returns whether a field may refer, directly or indirectly, to an object that cannot report its changes. */
-    boolean hasPart(ClassModel holder, FieldModel field) {
+    boolean mayReachUntracked(ClassModel holder, FieldModel field) {
         String descriptor = field.descriptor();
-        if (!isUncertain(field)) {
-            return descriptor.startsWith("[");
+        if (descriptor.startsWith("[")) {
+            return true;
+        }
+        if (needsNoCopy(descriptor)) {
+            return false;
         }
         String name = Type.getType(descriptor).getInternalName();
-        return RawClassFile.isPlatform(name)
-                || index.find(name)
-                        .filter(each -> reportsOwnWrites(each, holder))
-                        .isEmpty();
+        ClassModel type =
+                RawClassFile.isPlatform(name) ? null : index.find(name).orElse(null);
+        return type == null || !reportsOwnWrites(type, holder);
     }
 
     /**
@@ -108,15 +120,19 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
      */
     private boolean reportsOwnWrites(ClassModel type, ClassModel holder) {
         if ("java/lang/Record".equals(type.superName())) {
-            return type.fields().stream().allMatch(each -> each.isStatic() || isShared(each.descriptor()));
+            return type.fields().stream().allMatch(each -> each.isStatic() || needsNoCopy(each.descriptor()));
         }
+        // The fields of an abstract class, or of one with a superclass, are not all the fields that its objects have.
         return (type.access() & Opcodes.ACC_ABSTRACT) == 0
                 && "java/lang/Object".equals(type.superName())
                 && type.fields().stream().filter(State::has).allMatch(FieldChoice::isPrivate)
                 && (Application.isWovenAsState(type) || isWovenWith(type, holder));
     }
 
-    /** Returns whether a class is in the same module as its holder. A class of any other module may stay unwoven. */
+    /**
+     * Returns whether a class is certain to be woven with its holder, because both come from the same module, jar or
+     * folder. That does not hold for a bundle, a jar that also contains the libraries of the application.
+     */
     private boolean isWovenWith(ClassModel type, ClassModel holder) {
         Origin origin = index.origin(type.name());
         return !origin.isOutOfReach()
@@ -132,9 +148,10 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
         return !state.isEmpty() && state.stream().allMatch(each -> each.isFinal() && isValue(each.descriptor()));
     }
 
+    /** Mirrors the runtime, which trusts the declared type of a field only if no subclass can add mutable state. */
     private boolean isValue(String descriptor) {
         Type type = Type.getType(descriptor);
-        return isShared(descriptor)
+        return needsNoCopy(descriptor)
                 && (type.getSort() != Type.OBJECT
                         || isEnum(type.getInternalName())
                         || index.find(type.getInternalName())
@@ -142,8 +159,11 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
                                 .isPresent());
     }
 
-    /** Returns whether values of a type are immutable: primitives, enums, and the types that are shared by name. */
-    boolean isShared(String descriptor) {
+    /**
+     * Returns whether a rollback keeps values of a type by reference: primitives, enums, and the types that the runtime
+     * knows to be immutable, like {@code String}, or never to be state, like a lock.
+     */
+    boolean needsNoCopy(String descriptor) {
         Type type = Type.getType(descriptor);
         return switch (type.getSort()) {
             case Type.ARRAY -> false;

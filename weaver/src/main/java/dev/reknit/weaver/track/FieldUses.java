@@ -29,7 +29,7 @@ final class FieldUses extends ClassVisitor {
      */
     FieldUses(ClassIndex index, Map<MemberReference, MemberReference> named) {
         super(OpenedClassReader.ASM_API);
-        this.types = FieldChoice.ofPrivate(index, false);
+        this.types = FieldChoice.forTypeQueries(index);
         this.named = named;
     }
 
@@ -60,7 +60,7 @@ final class FieldUses extends ClassVisitor {
             public void visitFieldInsn(int opcode, String owner, String field, String type) {
                 MemberReference reference = new MemberReference(owner, field, type);
                 MemberReference declared = named.get(reference);
-                if (declared != null && (opcode == Opcodes.PUTFIELD || !types.isShared(type))) {
+                if (declared != null && (opcode == Opcodes.PUTFIELD || !types.needsNoCopy(type))) {
                     found.put(reference, declared);
                 }
             }

@@ -42,7 +42,7 @@ record LaterClass(ClassIndex index, TrackingDecisions.Scope scope, Decisions dec
         if (nest != null) {
             return nest.saves(type.name());
         }
-        return type.isWoven() ? Names.isSaveable(type) : !decisions.hasPassed(type.name());
+        return type.isWoven() ? Names.isSaveable(type) : !decisions.isLeftUntracked(type.name());
     }
 
     private boolean isKindOf(ClassModel type, Set<String> known, Set<String> seen) {

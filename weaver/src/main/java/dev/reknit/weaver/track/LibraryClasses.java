@@ -15,21 +15,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime
- * treats them alike under the agent and after a build. Safe for use by several threads.
+ * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime treats
+ * them alike under the agent and after a build. Safe for use by several threads.
  *
- * <p>A class is <i>foreign</i> if it stays unwoven because of the jar or folder that it comes from. There are two
- * exceptions for classes that the agent can reach: those that would be saved or replayed wrongly without weaving, and
- * those that the deprecated <i>package rule</i> selects because they share a package prefix with a checkpointed class.
+ * <p>A class is woven as state for one of two reasons, and is otherwise a library class:
+ *
+ * <ul>
+ *   <li>Its {@linkplain #isWovenByOrigin origin}, the module, jar or folder that it comes from.
+ *   <li>The deprecated <i>package rule</i>, by which the agent selects the classes that share a package prefix with a
+ *       checkpointed class.
+ * </ul>
  */
 final class LibraryClasses {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
 
     /** The jars and folders that have classes with state or steps. */
-    private final Set<Application> applications = ConcurrentHashMap.newKeySet();
+    private final Set<Origin> homes = ConcurrentHashMap.newKeySet();
 
-    /** The applications with the prefixes of the package rule. */
+    /** The applications of those classes, each with the package prefix that the package rule derives from the class. */
     private final Set<Application> byPackage = ConcurrentHashMap.newKeySet();
 
     /** The answers of {@link #needsWeaving}. */
@@ -43,7 +47,7 @@ final class LibraryClasses {
     /** Registers the jar or folder of a class with state or steps as belonging to the application. */
     void addApplication(String name) {
         Application application = Application.of(index, name);
-        applications.add(new Application(index, application.home(), null));
+        homes.add(application.home());
         byPackage.add(application);
     }
 
@@ -57,7 +61,7 @@ final class LibraryClasses {
             return false;
         }
         for (ClassModel each : index.withSuperclasses(type)) {
-            if (isForeign(each) && (each == type || SerialForms.isDefined(each, index))) {
+            if (!isWoven(each) && (each == type || SerialForms.isDefined(each, index))) {
                 return true;
             }
         }
@@ -70,51 +74,61 @@ final class LibraryClasses {
      */
     boolean hasForm(String name) {
         ClassModel type = index.find(name).orElse(null);
-        return type != null && isForeign(type) && SerialForms.isDefined(type, index);
-    }
-
-    /** Returns whether a class is neither declared as state, nor in the jar or folder of a checkpointed class. */
-    boolean isOutsideApplication(ClassModel type) {
-        Origin origin = index.origin(type.name());
-        return origin.kind() != Origin.Kind.OWN && !applications.contains(new Application(index, origin, null));
+        return type != null && !isWoven(type) && SerialForms.isDefined(type, index);
     }
 
     /**
-     * Returns the value of {@code state} that selects a class which only the package rule has woven; otherwise null.
+     * Returns whether a class is neither declared as state, nor in the jar or folder of a checkpointed class. Such a
+     * class may still be woven, because it needs weaving or because of the package rule.
+     */
+    boolean isOutsideApplication(ClassModel type) {
+        Origin origin = index.origin(type.name());
+        return origin.kind() != Origin.Kind.OWN && !homes.contains(origin);
+    }
+
+    /**
+     * Returns a pattern such as {@code com.acme.*} if a class is woven only because of the package rule; otherwise
+     * null. Messages suggest that pattern as the value of the agent's option {@code state}, which replaces the rule.
      */
     @Nullable
-    String assumedPattern(ClassModel type) {
+    String packageRulePattern(ClassModel type) {
         for (Application each : byPackage) {
-            if (each.weavesByPackage(type) && isForeignByOrigin(type)) {
+            if (each.weavesByPackage(type) && !isWovenByOrigin(type)) {
                 return "".equals(each.prefix()) ? type.binaryName() : each.prefix() + "*";
             }
         }
         return null;
     }
 
-    /** Returns whether a class stays unwoven because of its origin, and the package rule does not select it. */
-    private boolean isForeign(ClassModel type) {
-        return isForeignByOrigin(type) && assumedPattern(type) == null;
+    private boolean isWoven(ClassModel type) {
+        return isWovenByOrigin(type) || isWovenOnlyByPackageRule(type);
     }
 
-    private boolean isForeignByOrigin(ClassModel type) {
+    private boolean isWovenOnlyByPackageRule(ClassModel type) {
+        return packageRulePattern(type) != null;
+    }
+
+    private boolean isWovenByOrigin(ClassModel type) {
         Origin origin = index.origin(type.name());
         if (Application.isWovenAsState(type)
                 || origin.kind() == Origin.Kind.OWN
                 || type.name().startsWith("dev/reknit/")) {
-            return false;
+            return true;
         }
-        Application home = new Application(index, origin, null);
-        if (applications.contains(home)) {
-            return !home.weaves(type);
+        if (homes.contains(origin)) {
+            // The application's own jar may bundle libraries, so a class there that needs its serialized form is
+            // exempt.
+            return new Application(index, origin, /* prefix= */ null).weaves(type);
         }
-        return origin.isOutOfReach() || !needsWeaving(type);
+        // A build cannot weave the classes of other modules and dependencies, but the agent can reach any jar.
+        return !origin.isOutOfReach() && needsWeaving(type);
     }
 
+    /** Returns whether a class would be saved or replayed wrongly without weaving, and is not excluded from weaving. */
     private boolean needsWeaving(ClassModel type) {
         Boolean known = needsWeavingByName.get(type.name());
         if (known == null) {
-            known = !type.isWoven() && (UnwovenClasses.needWeaving(type, index) || needsRecording(type));
+            known = !type.isWoven() && (UnwovenClasses.needsWeaving(type, index) || needsRecording(type));
             needsWeavingByName.put(type.name(), known);
         }
         return known && scope.covers(type.name());
@@ -138,13 +152,17 @@ final class LibraryClasses {
     }
 
     /**
-     * Returns the superclasses of the types in a state, omitting superclasses that no woven class of the state needs.
+     * Returns the superclasses in a state that must be tracked, because a class can be tracked only together with its
+     * superclasses. Those that only library classes extend are omitted.
      */
     Set<String> inherited(StateTypes types) {
+        if (types.inherited().isEmpty()) {
+            return Set.of();
+        }
         Set<String> needed = new HashSet<>();
         for (String each : types.declared()) {
             ClassModel type = index.find(each).orElse(null);
-            if (type != null && !types.inherited().isEmpty() && !contains(each)) {
+            if (type != null && !contains(each)) {
                 for (ClassModel above : index.withSuperclasses(type)) {
                     needed.add(above.name());
                 }

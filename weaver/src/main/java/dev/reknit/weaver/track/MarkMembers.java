@@ -66,11 +66,11 @@ final class MarkMembers {
             writeSetter();
             writeBorn();
         }
-        if (tracked != null && tracked.isWritten()) {
-            writeWrote(tracked.calledByWriters());
+        if (tracked != null && tracked.hasNonFinalField()) {
+            writeWrote(tracked.generatedMethodAccess());
         }
-        if (tracked != null && tracked.hasParts()) {
-            writeMet(tracked.calledByWriters());
+        if (tracked != null && tracked.mayReachUntracked()) {
+            writeMet(tracked.generatedMethodAccess());
         }
     }
 

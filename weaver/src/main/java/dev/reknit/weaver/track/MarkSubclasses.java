@@ -15,7 +15,7 @@ record MarkSubclasses(
     Set<String> find() {
         Set<String> subclasses = new HashSet<>();
         for (NestMembers.Member each : kin.members().values()) {
-            if (nest.marks(each.type().name()) && inherits(each.type())) {
+            if (nest.hasMark(each.type().name()) && inherits(each.type())) {
                 subclasses.add(each.type().name());
             }
         }
@@ -41,13 +41,13 @@ record MarkSubclasses(
 
     private boolean marks(ClassModel type, String subclass) {
         if (kin.members().containsKey(type.name())) {
-            return nest.marks(type.name());
+            return nest.hasMark(type.name());
         }
         if (type.isWoven()) {
             return Names.isMarked(type);
         }
         tracked.is(type.name(), subclass); // Forces the tracking decision for this superclass.
         TrackedNest other = decisions.nest(type.name());
-        return other != null && other.marks(type.name());
+        return other != null && other.hasMark(type.name());
     }
 }

@@ -50,14 +50,14 @@ final class Members {
         // These constants list the fields that are copied instead of logged, and the logged fields that are
         // package-private or protected ("near").
         addField(constant, Marks.COPIED, "Ljava/lang/String;", names(tracked.copied()));
-        if (!tracked.near().isEmpty()) {
-            addField(constant, Marks.NEAR, "Ljava/lang/String;", names(tracked.near()));
+        if (!tracked.fieldsOpenToOtherNests().isEmpty()) {
+            addField(constant, Marks.NEAR, "Ljava/lang/String;", names(tracked.fieldsOpenToOtherNests()));
         }
         writeUndo();
         writeReach();
         writeLockGetter();
         writeLockSetter();
-        if (tracked.isSaved()) {
+        if (tracked.hasNonFinalLoggedField()) {
             writeSave();
             writeTouch();
             writeTouchWithoutLog();
@@ -254,7 +254,7 @@ final class Members {
      */
     private void writeTouch() {
         MethodVisitor code = beginMethod(
-                tracked.calledByWriters(), Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
+                tracked.generatedMethodAccess(), Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
         Label done = new Label();
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitJumpInsn(Opcodes.IFNULL, done);
@@ -274,7 +274,7 @@ final class Members {
 
     /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, log);}. */
     private void writeTouchWithoutLog() {
-        MethodVisitor code = beginMethod(tracked.calledByWriters(), Names.TOUCH, "(" + ownerDescriptor + ")V");
+        MethodVisitor code = beginMethod(tracked.generatedMethodAccess(), Names.TOUCH, "(" + ownerDescriptor + ")V");
         Label done = new Label();
         callStatic(code, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR);
         code.visitVarInsn(Opcodes.ASTORE, 1);

@@ -27,8 +27,13 @@ final class Names {
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
     static final String TRACKED = Type.getInternalName(Tracked.class);
     static final String TRACKED_DESCRIPTOR = Type.getDescriptor(Tracked.class);
+    /**
+     * The subinterface that woven classes implement. Its name makes Spring ignore it when it chooses a kind of proxy;
+     * the same holds for the other {@code FACE} constants.
+     */
     static final String TRACKED_FACE =
             Type.getInternalName(dev.reknit.runtime.state.tracked.bytebuddy.MockAccess.class);
+
     static final String MARKED = Type.getInternalName(Marked.class);
     static final String MARKED_DESCRIPTOR = Type.getDescriptor(Marked.class);
     static final String MARKED_FACE = Type.getInternalName(dev.reknit.runtime.state.marked.bytebuddy.MockAccess.class);
@@ -43,9 +48,13 @@ final class Names {
     static final String TOUCH = Marks.PREFIX + "touch";
     static final String REFERENCE = Marks.PREFIX + "reference$";
     static final String MARK = Marks.PREFIX + "mark";
+    /** The static method that gives a new object its initial mark. */
     static final String BORN = Marks.PREFIX + "born";
+    /** The static method that notifies the keeper when a field that may lead to an untracked object is read. */
     static final String MET = Marks.PREFIX + "met";
+    /** The static method that notifies the keeper of a write, if the object's mark is watched. */
     static final String WROTE = Marks.PREFIX + "wrote";
+
     static final String SAVE = Marks.PREFIX + "save";
 
     static final String SAVEABLE = Type.getInternalName(Saveable.class);

@@ -24,6 +24,7 @@ final class NestChoice {
     private final NestMembers nest;
     private final FieldChoice fields;
     private final Superclasses superclasses;
+    private final Superclasses.Known isSuperclassTracked;
     private final Predicate<String> isExtended;
     private final int java;
     private final Map<String, Optional<TrackedClass>> chosen = new LinkedHashMap<>();
@@ -32,14 +33,21 @@ final class NestChoice {
      * Prepares a choice.
      *
      * @param fields decides whether each field of the nest is logged or copied
+     * @param isSuperclassTracked tests a superclass in another nest; yields null if its tracking cannot be known
      * @param isExtended tests whether a class is known to be a superclass of a tracked class
      * @param java the lowest Java version that the classes will run on, as far as it is known
      */
     NestChoice(
-            NestMembers nest, FieldChoice fields, Superclasses superclasses, Predicate<String> isExtended, int java) {
+            NestMembers nest,
+            FieldChoice fields,
+            Superclasses superclasses,
+            Superclasses.Known isSuperclassTracked,
+            Predicate<String> isExtended,
+            int java) {
         this.nest = nest;
         this.fields = fields;
         this.superclasses = superclasses;
+        this.isSuperclassTracked = isSuperclassTracked;
         this.isExtended = isExtended;
         this.java = java;
     }
@@ -52,7 +60,8 @@ final class NestChoice {
                 members.put(tracked.name(), tracked);
             }
         }
-        return new TrackedNest(members, Map.of(), Set.of(), java, Map.of());
+        return new TrackedNest(
+                members, /* saved= */ Map.of(), /* inheritingMark= */ Set.of(), java, /* foreignFields= */ Map.of());
     }
 
     /** How a class is tracked; null if it is not. Superclasses of the same nest are chosen first. */
@@ -67,36 +76,44 @@ final class NestChoice {
 
     private @Nullable TrackedClass make(ClassModel type, Set<String> inProgress) {
         List<String> above = (type.access() & NO_FIELDS_OF_ITS_OWN) == 0 ? superclasses.of(type) : null;
+        // A class that inherits a rule is kept by reference or rejected, as a lock or a thread is, and so is not
+        // tracked.
         if (above == null || isValue(type) || superclasses.inherited(type) != Kind.UNKNOWN) {
             return null;
         }
-        String tracked = null;
+        String nearestTracked = null;
         for (String each : above) {
             Member nestmate = nest.members().get(each);
             Boolean isTracked = nestmate != null
                     ? Boolean.valueOf(choose(nestmate.type(), inProgress) != null)
-                    : superclasses.isTracked(each, type.name());
+                    : isSuperclassTracked.is(each, type.name());
             if (isTracked == null) {
                 return null;
             }
-            tracked = tracked == null && isTracked ? each : tracked;
+            if (nearestTracked == null && isTracked) {
+                nearestTracked = each;
+            }
         }
-        return make(fields, type, tracked, above.size() + 1);
+        return describe(fields, type, nearestTracked, above.size() + 1);
     }
 
-    /** Describes a tracked class, given a choice of fields. */
-    static TrackedClass make(FieldChoice fields, ClassModel type, @Nullable String superclass, int level) {
+    /** Describes a tracked class for the barriers in other classes, which do not depend on its superclasses. */
+    static TrackedClass describeFields(FieldChoice fields, ClassModel type) {
+        return describe(fields, type, /* superclass= */ null, /* level= */ 1);
+    }
+
+    private static TrackedClass describe(FieldChoice fields, ClassModel type, @Nullable String superclass, int level) {
         List<FieldModel> logged = fields.logged(type);
         Set<String> uncertain = logged.stream()
-                .filter(fields::isUncertain)
+                .filter(fields::isTrackingUncertain)
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
         List<FieldModel> copied = fields.copied(type);
-        Set<String> parts = Stream.concat(logged.stream(), copied.stream())
-                .filter(each -> fields.hasPart(type, each))
+        Set<String> reachingUntracked = Stream.concat(logged.stream(), copied.stream())
+                .filter(each -> fields.mayReachUntracked(type, each))
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
-        return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, parts);
+        return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, reachingUntracked);
     }
 
     /**

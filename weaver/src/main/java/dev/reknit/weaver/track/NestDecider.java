@@ -16,11 +16,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a nest is tracked, and which of its fields are logged. A nest is tracked as a whole or not at all,
- * since its classes write each other's fields. The terms are those of {@link TrackingDecisions}.
+ * Decides whether a nest is <i>tracked</i>, that is, woven to log its changes, and which of its fields are logged. A
+ * nest is tracked as a whole or not at all, since its classes write each other's fields. A class that is <i>left
+ * untracked</i> has been passed on without tracking, which is final, since it may be loaded by now.
+ *
+ * <p>The decision on a nest needs those on its superclasses, so {@link #decideNest} and {@link #decideSuperclass} call
+ * each other. Their parameter {@code underway} has the hosts of the nests that are being decided, which ends cycles.
  *
  * <p>Thread-safe without a lock of its own: a thread computes a decision, offers it to {@link Decisions}, and adopts
- * another thread's decision or starts again if that refuses it.
+ * another thread's decision or starts again if that refuses it. Both retry loops here follow this pattern.
  */
 final class NestDecider {
     /** The class that all code with barriers refers to. */
@@ -29,7 +33,9 @@ final class NestDecider {
     private final ClassIndex index;
     private final Scope scope;
     private final Decisions decisions;
-    private final OwnedTypes types;
+    /** The types known to occur in checkpointed state. {@link Saving#durableTypes} has those in durable state. */
+    private final OwnedTypes checkpointedTypes;
+
     private final Saving saving;
     private final OutsideFieldAccess outsideAccess;
 
@@ -37,13 +43,13 @@ final class NestDecider {
             ClassIndex index,
             Scope scope,
             Decisions decisions,
-            OwnedTypes types,
+            OwnedTypes checkpointedTypes,
             Saving saving,
             OutsideFieldAccess outsideAccess) {
         this.index = index;
         this.scope = scope;
         this.decisions = decisions;
-        this.types = types;
+        this.checkpointedTypes = checkpointedTypes;
         this.saving = saving;
         this.outsideAccess = outsideAccess;
     }
@@ -59,20 +65,23 @@ final class NestDecider {
             return known;
         }
         while (true) {
+            // The number of other nests that need barriers in this class. If it grows before the result is recorded,
+            // the result lacks their fields, so the recording fails and the loop repeats.
             int foreignNestCount = decisions.foreignNestCount(type.name());
             TrackedNest ownNest = decideNest(type, classFile, plans, new HashSet<>());
-            if (ownNest == null && decisions.hasPassed(type.name())) {
+            if (ownNest == null && decisions.isLeftUntracked(type.name())) {
                 return null;
             }
             TrackedNest nest = outsideAccess.withForeignFields(
                     type, classFile, ownNest, plans, each -> decideNestByName(each.name(), plans, new HashSet<>()));
-            // Recording fails, and the loop repeats, if yet another nest has meanwhile required barriers here.
-            if (nest == null || decisions.recordWovenWith(type.name(), nest, ownNest != null, foreignNestCount)) {
+            boolean isTrackedItself = ownNest != null;
+            if (nest == null || decisions.recordWovenWith(type.name(), nest, isTrackedItself, foreignNestCount)) {
                 return nest;
             }
         }
     }
 
+    /** Like {@link #decideNest}; a class that is missing or unreadable is not tracked. */
     private @Nullable TrackedNest decideNestByName(String name, Plans plans, Set<String> underway) {
         try {
             byte[] classFile = index.read(name);
@@ -83,12 +92,13 @@ final class NestDecider {
     }
 
     /**
-     * Returns the tracked nest of a class, without the other nests whose fields it accesses; null if the nest is not
-     * tracked. {@code underway} has the hosts of the nests that this request has begun to decide, which ends cycles.
+     * Returns the tracked nest of a class, without the other nests whose fields it accesses. Returns null if the nest
+     * cannot be tracked now, for any of the reasons below; only the caller makes that final, by leaving the class
+     * untracked.
      */
     private @Nullable TrackedNest decideNest(ClassModel type, byte[] classFile, Plans plans, Set<String> underway) {
         TrackedNest known = decisions.nest(type.name());
-        if (known != null || decisions.hasPassed(type.name())) {
+        if (known != null || decisions.isLeftUntracked(type.name())) {
             return known;
         }
         NestMembers nestMembers = collectMembers(type, classFile, underway);
@@ -98,22 +108,22 @@ final class NestDecider {
         // Register the workflow types of every nest member here, because the agent may decide on a nest, for a nestmate
         // or a subclass, before the class that declares the steps is loaded.
         for (Member each : nestMembers.members().values()) {
-            saving.addRecorded(each.type(), types);
+            saving.addWorkflowTypes(each.type(), checkpointedTypes);
         }
-        // The roots are the reasons to track the nest: its checkpointed or owned classes, and those of its classes
-        // that any such class extends.
-        Roots roots = Roots.of(nestMembers, plans, types, saving.types());
+        // The roots are the reasons to track the nest: its classes that are checkpointed, occur in checkpointed state,
+        // or are superclasses of such classes.
+        Roots roots = Roots.of(nestMembers, plans, checkpointedTypes, saving.durableTypes());
         if (roots.isEmpty() || !areAllEligible(nestMembers, plans)) {
             return null;
         }
-        // Choose what to log, and commit the outside classes that access those fields to getting barriers. Choose
-        // again if one of them has meanwhile been woven or has passed.
+        // A package-private or protected field is logged only if the outside classes that access it get barriers, so
+        // commit them to that. If one has meanwhile been woven or skipped, choose again, which copies its fields.
         TrackedNest nest;
         do {
             nest = chooseMembersAndFields(nestMembers, roots, plans, underway);
         } while (!decisions.requireBarriers(outsideAccess.accessors(nest, nestMembers)));
         boolean hasNothingToTrack = nest.members().isEmpty() && nest.saved().isEmpty();
-        if (hasNothingToTrack || !passesTrial(nestMembers, nest, plans)) {
+        if (hasNothingToTrack || !survivesTrial(nestMembers, nest, plans)) {
             return null;
         }
         return publish(nestMembers, nest, roots);
@@ -142,7 +152,7 @@ final class NestDecider {
      * members, so that they can treat it as outside the nest.
      */
     private boolean isDetached(Member member, NestMembers nestMembers) {
-        return decisions.hasPassed(member.type().name())
+        return decisions.isLeftUntracked(member.type().name())
                 && !member.type().isWoven()
                 && NestIndependence.contain(member, nestMembers.members().keySet());
     }
@@ -151,7 +161,7 @@ final class NestDecider {
     private @Nullable String partlyRecompiled(NestMembers nestMembers) {
         for (Member each : nestMembers.members().values()) {
             boolean woven = each.type().isWoven() && new RawClassFile(each.classFile()).hasTextBeginning(LOG);
-            String other = woven ? each.type().name() : outsideAccess.wovenFor(each.type(), nestMembers);
+            String other = woven ? each.type().name() : outsideAccess.staleAccessor(each.type(), nestMembers);
             if (other != null) {
                 return "was compiled again without " + other.replace('/', '.')
                         + ", which is woven together with it; compile both again, as mvn clean does";
@@ -162,7 +172,7 @@ final class NestDecider {
 
     private boolean areAllEligible(NestMembers nestMembers, Plans plans) {
         for (Member each : nestMembers.members().values()) {
-            if (decisions.hasPassed(each.type().name())
+            if (decisions.isLeftUntracked(each.type().name())
                     || !OutsideFieldAccess.isEligible(each.type(), each.classFile(), scope, plans)) {
                 return false;
             }
@@ -173,22 +183,30 @@ final class NestDecider {
     /** Chooses the tracked classes of a nest and their logged fields and, for durable state, its saved classes. */
     private TrackedNest chooseMembersAndFields(
             NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
-        Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
-        Superclasses superclasses = new Superclasses(index, tracked);
-        boolean usesHandles =
-                nestMembers.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
+        Superclasses.Known tracked =
+                (name, subclass) -> decideSuperclass(name, subclass, roots.durable(), plans, underway);
+        Superclasses superclasses = new Superclasses(index);
+        boolean hasIndirectWrites = nestMembers.members().values().stream()
+                .anyMatch(each -> FieldChoice.mayWriteIndirectly(each.classFile()));
         FieldChoice fields = new FieldChoice(
-                index, usesHandles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
-        TrackedNest nest = new NestChoice(nestMembers, fields, superclasses, types::isInherited, scope.java()).choose();
+                index,
+                hasIndirectWrites,
+                (type, field) -> outsideAccess.canWeaveAllAccessors(type, field, nestMembers, plans));
+        TrackedNest nest = new NestChoice(
+                        nestMembers, fields, superclasses, tracked, checkpointedTypes::isInherited, scope.java())
+                .choose();
         TrackedNest chosen = roots.durable() ? saving.choose(nest, nestMembers, tracked, plans) : nest;
-        return chosen.subclasses(new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find());
+        // Only the topmost tracked or saveable class of a hierarchy declares the mark field.
+        Set<String> inheritingMark = new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find();
+        return chosen.withInheritingMark(inheritingMark);
     }
 
     /**
-     * Returns whether a superclass is tracked, or null if that cannot be known. The decision is recorded, and is
-     * binding when the superclass is woven later.
+     * Decides on a superclass if that is still open, and returns whether it is tracked. The decision is binding when
+     * the superclass is woven later. Returns null if no answer would be reliable, because the superclass is missing or
+     * may belong to another class loader; the subclass is then not tracked.
      */
-    private @Nullable Boolean isTracked(
+    private @Nullable Boolean decideSuperclass(
             String name, String subclass, boolean durable, Plans plans, Set<String> underway) {
         ClassModel type = index.find(name).orElse(null);
         if (type == null) {
@@ -198,15 +216,15 @@ final class NestDecider {
             return Names.isTracked(type);
         }
         TrackedNest known = decisions.nest(name);
-        if (known != null || decisions.hasPassed(name)) {
+        if (known != null || decisions.isLeftUntracked(name)) {
             return tracks(known, name);
         }
         if (!scope.isOwn(name, subclass)) {
             return null;
         }
         // Undecided so far: register the superclass as part of the state, and decide on it now.
-        addOwned(StateTypes.ofNames(Set.of(), Set.of(name)), durable);
-        if (decideNestByName(name, plans, underway) == null && decisions.letPass(name)) {
+        addStateTypes(StateTypes.ofNames(Set.of(), Set.of(name)), durable);
+        if (decideNestByName(name, plans, underway) == null && decisions.leaveUntracked(name)) {
             return false;
         }
         // Read the decision again, since another thread may have made it.
@@ -221,7 +239,7 @@ final class NestDecider {
      * Weaves each member on trial, because if one turned out to be too large later, the others would already be woven
      * wrongly. Records a warning for the nest, and returns false, if one cannot be woven.
      */
-    private boolean passesTrial(NestMembers nestMembers, TrackedNest nest, Plans plans) {
+    private boolean survivesTrial(NestMembers nestMembers, TrackedNest nest, Plans plans) {
         for (Member each : nestMembers.members().values()) {
             try {
                 outsideAccess.tryOut(each, nest, plans);
@@ -237,22 +255,22 @@ final class NestDecider {
 
     /**
      * Publishes a decision, and returns the one that counts. If no other thread was first, the types in this nest's
-     * state become owned in turn.
+     * state are registered, so that they are tracked in turn.
      */
     private @Nullable TrackedNest publish(NestMembers nestMembers, TrackedNest nest, Roots roots) {
         TrackedNest published = decisions.publish(nestMembers, nest);
         if (published == nest) {
             for (StateTypes each : roots.ownedBy(index)) {
-                addOwned(each, roots.durable());
+                addStateTypes(each, roots.durable());
             }
         }
         return published;
     }
 
-    private void addOwned(StateTypes state, boolean durable) {
-        types.add(state);
+    private void addStateTypes(StateTypes state, boolean durable) {
+        checkpointedTypes.add(state);
         if (durable) {
-            saving.types().add(state);
+            saving.durableTypes().add(state);
         }
     }
 }

@@ -30,7 +30,7 @@ final class NestIndependence extends ClassVisitor {
         NestIndependence visitor = new NestIndependence(member.type().name(), nest);
         ClassReader reader = OpenedClassReader.of(member.classFile());
         reader.accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-        return !visitor.mingles && !FieldChoice.usesHandles(member.classFile());
+        return !visitor.mingles && !FieldChoice.mayWriteIndirectly(member.classFile());
     }
 
     private boolean isOther(String owner) {

@@ -31,12 +31,12 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
         }
         return opcode == Opcodes.PUTFIELD
                 ? !field.isFinal()
-                : FieldChoice.ofPrivate(index, false).isUncertain(field);
+                : FieldChoice.forTypeQueries(index).isTrackingUncertain(field);
     }
 
     /** Like {@link #isUsed}, but only for fields that the nest does not describe. */
-    boolean isUsedOfAnother(int opcode, String owner, String name, String descriptor) {
-        return nest.holding(owner, name, descriptor) == null && isUsed(opcode, owner, name, descriptor);
+    boolean isUsedOutsideNest(int opcode, String owner, String name, String descriptor) {
+        return nest.declaringState(owner, name, descriptor) == null && isUsed(opcode, owner, name, descriptor);
     }
 
     /** Returns whether a field of another nest is state, and is not logged. */

@@ -31,7 +31,10 @@ abstract class Operands extends MethodVisitor {
          * holds only the elements that this code has stored.
          */
         FRESH,
-        /** An object that this method has created, and has kept in a local variable since. */
+        /**
+         * An object that this method has created, but whose contents are not known: it has been kept in a local
+         * variable since, or is the clone of an array.
+         */
         OWN
     }
 
@@ -73,13 +76,13 @@ abstract class Operands extends MethodVisitor {
     }
 
     /** Records that the object under construction has not yet escaped from this constructor. */
-    final void hideSelf() {
+    final void markSelfHidden() {
         selfHidden = true;
     }
 
     /**
-     * Returns whether the object under construction certainly has not escaped: it was {@linkplain #hideSelf recorded as
-     * hidden}, and the code since then has had no branch and has used only the object's fields.
+     * Returns whether the object under construction certainly has not escaped: it was {@linkplain #markSelfHidden recorded as
+     * hidden}, and the code since then has passed no jump target and has used only the object's fields.
      */
     final boolean isSelfHidden() {
         return selfHidden;
@@ -210,7 +213,7 @@ abstract class Operands extends MethodVisitor {
                 pop(1);
                 pushOther(1);
             }
-            default -> {}
+            default -> {} // CHECKCAST leaves its operand as it is.
         }
     }
 

@@ -10,6 +10,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.track.TrackingDecisions.Failure;
 import java.util.ArrayList;
@@ -20,34 +21,115 @@ import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds classes that were woven, or left unwoven, before the weaver knew of all related classes. That happens in
- * incremental builds, and under the agent when a class is loaded before the durable class that contains it. A woven
- * class cannot be woven again, so a durable class may lack newer classes on its allowlist, or contain classes that were
- * not made saveable. The <i>allowlist</i> names the classes that recovery may instantiate, and a <i>part</i> is a
- * class of the state.
+ * Reports the <i>parts</i> of a checkpointed class, the classes in its state, that are not woven as that state needs.
+ * There are two causes:
+ *
+ * <ul>
+ *   <li>A class is <i>outdated</i>: it was woven, or left unwoven, before the weaver knew of all related classes. That
+ *       happens in incremental builds, and under the agent when a class is loaded before the durable class that
+ *       contains it. A woven class cannot be woven again, so a part may not be saveable, or be missing from the
+ *       <i>allowlist</i>, which names the classes that recovery may instantiate.
+ *   <li>A class belongs to a library or to another module, and so stays unwoven, although that changes how it is saved
+ *       or rolled back.
+ * </ul>
+ *
+ * <p>Each kind of checkpointed class has one entry point: {@link #ofWovenDurableClass}, {@link #ofNewDurableClass} and
+ * {@link #ofRolledBackClass}.
  *
  * @param type the checkpointed class whose state is examined
- * @param passed tests, by internal name, whether a weavable class was left unwoven
- * @param library tests whether a class belongs to a library or to another module, and is not woven
+ * @param wasSkipped tests, by internal name, whether a weavable class was left unwoven
+ * @param isLibrary tests whether a class belongs to a library or to another module, and is not woven
  */
-record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Predicate<String> library) {
+record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped, Predicate<String> isLibrary) {
 
     private static final int NOT_SAVED_BY_WEAVING =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
     /**
-     * Returns the problems of a durable class that is being woven: the classes of its state that cannot be saved.
+     * Checks a durable class that was woven earlier, and returns an error for each class that its allowlist lacks.
      *
-     * @param stored the binary names of the classes whose instances may be stored, separated by commas
+     * @param methods the methods whose arguments are stored too
      */
-    List<Failure> unsaveableParts(String stored) {
+    List<Failure> ofWovenDurableClass(List<MethodModel> methods, Subtypes subtypes) {
+        Set<String> missing = new TreeSet<>(storableClasses(methods, subtypes));
         List<Failure> found = new ArrayList<>();
-        for (String each : stored.split(",")) {
+        Object allowlist = type.field(Marks.CLASSES).map(FieldModel::constant).orElse(null);
+        if (allowlist instanceof String names) {
+            missing.removeAll(Set.of(names.split(",")));
+            missing.removeIf(each -> isLibrary.test(each.replace('.', '/')));
+            for (String each : missing) {
+                found.add(failure("was woven before " + each
+                        + " existed, which its state may contain now; compile it again, as mvn clean does"));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Checks a durable class that is being woven. The checks of unwoven parts look only at the <i>exposed</i> ones,
+     * which are not internal to the serialized form of a library.
+     *
+     * @param methods the methods whose arguments are stored too
+     * @param logsEffects whether redo records have to restore the state, since no call is replayed
+     */
+    List<Failure> ofNewDurableClass(List<MethodModel> methods, Subtypes subtypes, boolean logsEffects) {
+        List<Failure> found = outdatedParts(storableClasses(methods, subtypes));
+        if (logsEffects) {
+            found.addAll(wronglySavedLibraryParts(AllowedClasses.exposed(type, methods, index, subtypes)));
+        }
+        if (found.isEmpty()) { // The general warning is omitted if there is a specific finding.
+            found.addAll(mutablePartsOfOtherModules(AllowedClasses.exposed(type, methods, index, subtypes)));
+        }
+        return found;
+    }
+
+    /**
+     * Checks a class that is not durable, and warns of unwoven parts whose transient fields a rollback restores.
+     *
+     * @param isAtomic whether the class has an atomic method
+     */
+    List<Failure> ofRolledBackClass(boolean isAtomic) {
+        List<Failure> found = new ArrayList<>();
+        for (String each : StateTypes.of(type, index).exposed()) {
+            ClassModel part = index.find(each).orElse(null);
+            if (part == null) {
+                continue;
+            }
+            List<String> transients = UnwovenClasses.savedTransients(part, index);
+            // Outside of atomic calls, the runtime skips the transient fields of classes in the application's packages.
+            boolean areTransientsSkipped = !isAtomic && sharesPackagePrefix(part);
+            if (!transients.isEmpty() && !isDependency(part) && !areTransientsSkipped && isLibrary.test(each)) {
+                found.add(transientsAreState(part, transients));
+            }
+        }
+        return found;
+    }
+
+    private boolean sharesPackagePrefix(ClassModel part) {
+        return PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName());
+    }
+
+    /** The transient fields of a dependency get no warning, since the user can neither edit nor weave its classes. */
+    private boolean isDependency(ClassModel part) {
+        return index.origin(part.name()).kind() == Origin.Kind.DEPENDENCY;
+    }
+
+    // ---- outdated parts
+
+    /** Returns the binary names of the classes whose instances may be stored, as they are known now. */
+    private List<String> storableClasses(List<MethodModel> methods, Subtypes subtypes) {
+        return List.of(AllowedClasses.of(type, methods, index, subtypes).split(","));
+    }
+
+    /** Returns a problem for each part that should have been made saveable, and was not. */
+    private List<Failure> outdatedParts(List<String> stored) {
+        List<Failure> found = new ArrayList<>();
+        for (String each : stored) {
             ClassModel part = index.find(each.replace('.', '/')).orElse(null);
             if (part != null && isUnsaved(part)) {
-                Severity severity = part.isWoven() || UnwovenClasses.differsFromWoven(part, index)
-                        ? Severity.ERROR
-                        : Severity.WARNING;
+                // An unwoven part is still saved as a library class. That is no error if the result is the same.
+                boolean isSavedAlike = !part.isWoven() && !UnwovenClasses.differsFromWoven(part, index);
+                Severity severity = isSavedAlike ? Severity.WARNING : Severity.ERROR;
                 found.add(new Failure(severity, "has state of type " + each + ", which was " + whatWasDone(part)));
             }
         }
@@ -58,7 +140,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
         if ((part.access() & NOT_SAVED_BY_WEAVING) != 0) {
             return false;
         }
-        return part.isWoven() ? !Names.isSaveable(part) && !library.test(part.name()) : passed.test(part.name());
+        return part.isWoven() ? !Names.isSaveable(part) && !isLibrary.test(part.name()) : wasSkipped.test(part.name());
     }
 
     private String whatWasDone(ClassModel part) {
@@ -71,44 +153,24 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                         + " loaded first, or weave both at build time";
     }
 
-    /**
-     * Returns the problems of a durable class that was woven earlier: the classes that its allowlist lacks.
-     *
-     * @param stored as in {@link #unsaveableParts}
-     */
-    List<Failure> missingFromAllowlist(String stored) {
-        List<Failure> found = new ArrayList<>();
-        Object allowlist = type.field(Marks.CLASSES).map(FieldModel::constant).orElse(null);
-        if (allowlist instanceof String names) {
-            Set<String> missing = new TreeSet<>(List.of(stored.split(",")));
-            missing.removeAll(Set.of(names.split(",")));
-            missing.removeIf(each -> library.test(each.replace('.', '/')));
-            for (String each : missing) {
-                found.add(failure("was woven before " + each
-                        + " existed, which its state may contain now; compile it again, as mvn clean does"));
-            }
-        }
-        return found;
-    }
+    // ---- parts that stay unwoven
 
     /**
-     * Returns the problems of the unwoven classes in a state that redo records have to restore.
-     *
-     * @param stored binary names
+     * Returns an error for each unwoven part that cannot be saved, and a warning for each whose transient fields are
+     * saved. Returns nothing if the runtime may treat the parts otherwise, as beans or through a codec.
      */
-    List<Failure> unwoven(Set<String> stored) {
+    private List<Failure> wronglySavedLibraryParts(Set<String> stored) {
         List<Failure> found = new ArrayList<>();
         for (String each : stored) {
             ClassModel part = index.find(each.replace('.', '/')).orElse(null);
             if (part == null
                     || (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0
-                    || !library.test(part.name())) {
+                    || !isLibrary.test(part.name())) {
                 continue;
             }
-            String failure = UnwovenClasses.failure(part, index);
-            Origin origin = index.origin(part.name());
-            List<String> transients =
-                    origin.kind() == Origin.Kind.DEPENDENCY ? List.of() : UnwovenClasses.savedTransients(part, index);
+            String failure = UnwovenClasses.whyUnsaveable(part, index);
+
+            List<String> transients = isDependency(part) ? List.of() : UnwovenClasses.savedTransients(part, index);
             if (failure != null) {
                 found.add(failure("has state of type " + each + ", which is not woven, and " + failure
                         + "; provide a StateCodec for it" + orWeave(part)));
@@ -141,11 +203,12 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
     }
 
     /** Returns one warning if the state has mutable classes of modules that are not woven as state. */
-    List<Failure> mutablePartsOfOtherModules(Set<String> stored) {
+    private List<Failure> mutablePartsOfOtherModules(Set<String> stored) {
         List<String> names = stored.stream()
                 .flatMap(each -> index.find(each.replace('.', '/')).stream())
-                .filter(each ->
-                        index.origin(each.name()).equals(Origin.MODULE) && library.test(each.name()) && isMutable(each))
+                .filter(each -> index.origin(each.name()).equals(Origin.MODULE)
+                        && isLibrary.test(each.name())
+                        && isMutable(each))
                 .map(ClassModel::binaryName)
                 .toList();
         if (names.isEmpty()) {
@@ -160,37 +223,17 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
     }
 
     private boolean isMutable(ClassModel part) {
-        FieldChoice fields = FieldChoice.ofPrivate(index, false);
         return (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) == 0
                 && index.withSuperclasses(part).stream()
                         .flatMap(each -> each.fields().stream())
                         .filter(each -> each.role().isSaved())
-                        .anyMatch(each -> !each.isFinal()
-                                || (each.descriptor().matches("(\\[|Ljava/).*")
-                                        && !fields.isShared(each.descriptor())));
+                        .anyMatch(each -> !each.isFinal() || isArrayOrMutableJdkType(each.descriptor()));
     }
 
-    /** Returns the warnings about the unwoven classes in a state that is only rolled back. */
-    List<Failure> rolledBack(boolean isAtomic) {
-        List<Failure> found = new ArrayList<>();
-        for (String each : StateTypes.of(type, index).exposed()) {
-            ClassModel part = index.find(each).orElse(null);
-            if (part == null) {
-                continue;
-            }
-            List<String> transients = UnwovenClasses.savedTransients(part, index);
-            if (!transients.isEmpty()
-                    && index.origin(each).kind() != Origin.Kind.DEPENDENCY
-                    && (isAtomic || !isSelectedByPackageRule(part))
-                    && library.test(each)) {
-                found.add(transientsAreState(part, transients));
-            }
-        }
-        return found;
-    }
-
-    private boolean isSelectedByPackageRule(ClassModel part) {
-        return PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName());
+    /** A value of any other class is a part itself, and is judged on its own. */
+    private boolean isArrayOrMutableJdkType(String descriptor) {
+        return descriptor.matches("(\\[|Ljava/).*")
+                && !FieldChoice.forTypeQueries(index).needsNoCopy(descriptor);
     }
 
     private Failure transientsAreState(ClassModel part, List<String> transients) {

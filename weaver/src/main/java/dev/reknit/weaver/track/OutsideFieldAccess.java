@@ -20,16 +20,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles package-private and protected fields that classes outside their nest access. The package calls such
- * fields <i>near</i>.
+ * Handles package-private and protected fields that classes outside their nest access. Such a class is an
+ * <i>accessor</i>, and for it the field is <i>foreign</i>.
  *
- * <p><b>Idea.</b> Such a field is as safe as a private one if every class that accesses it has barriers for it. In a
- * build, all these classes are known before the first is woven. So the field is <i>closed</i> if each of them
- * <i>can</i> be woven; from then on they must be, whatever is decided for their own nests. Whether a class can be woven
- * depends on that class alone: it is woven on trial with every barrier that it could need. Therefore no nest waits for
- * the decision on another, and the order of the classes does not matter.
+ * <p><b>Idea.</b> Such a field can be logged like a private one if every accessor has barriers for it. In a build, all
+ * accessors are known before the first class is woven ({@link TrackingDecisions.Scope#isClosed}). So the field is
+ * logged if each of them <i>can</i> be woven; from then on they must be, whatever is decided for their own nests.
+ * Whether a class can be woven depends on that class alone: it is woven on trial with every barrier that it could need.
+ * Therefore no nest waits for the decision on another, and the order of the classes does not matter.
  *
- * <p>A class from an earlier or another build lists its closed fields in a constant. Any class that accesses one of
+ * <p>A class from an earlier or another build lists these logged fields in a constant. Any class that accesses one of
  * them gets barriers, also under the agent. Thread-safe.
  *
  * <p>Nests that access each other's fields are not merged into one unit: whole packages would merge, and a single class
@@ -61,15 +61,12 @@ final class OutsideFieldAccess {
         }
     }
 
-    /**
-     * Completes the index after all classes were added, and returns a line of text for each access to another class's
-     * field.
-     */
+    /** Completes the index after all classes were added. Returns a line for each access, for {@link Survey#finish}. */
     Set<String> finish() {
         if (scope.isClosed()) {
             accesses.finish();
         }
-        return accesses.names();
+        return accesses.describe();
     }
 
     /** Tests quickly whether a class may need barriers for other classes, or other classes may have barriers for it. */
@@ -82,28 +79,32 @@ final class OutsideFieldAccess {
     }
 
     private boolean mayConcern(String name) {
-        return accesses.isAccessor(name) || accesses.wovenFor(name) != null;
+        return accesses.isAccessor(name) || accesses.wovenAccessorOf(name) != null;
     }
 
-    /** Returns a class outside the nest that has barriers for a member which is now unwoven, or null. */
+    /**
+     * Detects a partial recompilation: a nest member is unwoven again, but a class outside the nest still calls the
+     * barriers that an earlier build generated in it. Returns that outside class, or null if there is none.
+     */
     @Nullable
-    String wovenFor(ClassModel member, NestMembers nestMembers) {
-        String other = member.isWoven() ? null : accesses.wovenFor(member.name());
-        return other == null || nestMembers.members().containsKey(other) ? null : other;
+    String staleAccessor(ClassModel member, NestMembers nestMembers) {
+        String accessor = member.isWoven() ? null : accesses.wovenAccessorOf(member.name());
+        return accessor == null || nestMembers.members().containsKey(accessor) ? null : accessor;
     }
 
-    // ---- closing the fields of a nest
+    // ---- deciding which fields of a nest are logged
 
     /**
      * Returns whether all code outside a nest that accesses a package-private or protected field can get barriers for
      * it.
      */
-    boolean isClosed(ClassModel type, FieldModel field, NestMembers nestMembers, TrackingDecisions.Plans plans) {
-        if (!scope.isClosed() || !accesses.isKnown() || accesses.isByHandles(field.name())) {
+    boolean canWeaveAllAccessors(
+            ClassModel type, FieldModel field, NestMembers nestMembers, TrackingDecisions.Plans plans) {
+        if (!scope.isClosed() || !accesses.isFinished() || accesses.mayBeWrittenIndirectly(field.name())) {
             return false;
         }
         for (String each : outsideAccessors(type.name(), field, nestMembers)) {
-            if (decisions.isDone(each) || !isWeavable(each, plans)) {
+            if (decisions.isWovenOrSkipped(each) || !isWeavable(each, plans)) {
                 return false;
             }
         }
@@ -111,7 +112,8 @@ final class OutsideFieldAccess {
     }
 
     private Set<String> outsideAccessors(String type, FieldModel field, NestMembers nestMembers) {
-        Set<String> all = new TreeSet<>(accesses.of(new MemberReference(type, field.name(), field.descriptor())));
+        Set<String> all =
+                new TreeSet<>(accesses.accessorsOf(new MemberReference(type, field.name(), field.descriptor())));
         all.removeAll(nestMembers.members().keySet());
         return all;
     }
@@ -120,7 +122,8 @@ final class OutsideFieldAccess {
     Set<String> accessors(TrackedNest nest, NestMembers nestMembers) {
         Set<String> all = new TreeSet<>();
         for (TrackedClass type : nest.members().values()) {
-            type.near().forEach(field -> all.addAll(outsideAccessors(type.name(), field, nestMembers)));
+            type.fieldsOpenToOtherNests()
+                    .forEach(field -> all.addAll(outsideAccessors(type.name(), field, nestMembers)));
         }
         return all;
     }
@@ -153,28 +156,36 @@ final class OutsideFieldAccess {
 
     /** Weaves a class on trial, with a nest and every barrier that it could need. */
     void tryOut(NestMembers.Member member, TrackedNest nest, TrackingDecisions.Plans plans) throws ClassFileException {
-        plans.tryOut(member.type(), member.classFile(), nest.near(maxBarriers(member.type(), member.classFile())));
+        plans.tryOut(
+                member.type(),
+                member.classFile(),
+                nest.withForeignFields(maxBarriers(member.type(), member.classFile())));
     }
 
-    /** Returns whether a class is eligible for weaving. */
+    /** Returns whether a class may be woven: it is not yet woven, too old, excluded, generated or left to AspectJ. */
     static boolean isEligible(
             ClassModel type, byte[] classFile, TrackingDecisions.Scope scope, TrackingDecisions.Plans plans) {
         return !type.isWoven()
                 && type.version() >= OLDEST
                 && scope.covers(type.name())
-                && !GeneratedClasses.isContainerMade(type.name(), false)
+                && !GeneratedClasses.isContainerMade(type.name(), /* synthetic= */ false)
                 && !plans.isLeft(classFile);
     }
 
     /** Returns a nest without members, for a class that needs barriers only for the fields of other classes. */
     private TrackedNest nestWithoutMembers(Map<MemberReference, TrackedClass> foreignFields) {
-        return new TrackedNest(Map.of(), Map.of(), Set.of(), scope.java(), foreignFields);
+        return new TrackedNest(
+                /* members= */ Map.of(),
+                /* saved= */ Map.of(),
+                /* inheritingMark= */ Set.of(),
+                scope.java(),
+                foreignFields);
     }
 
     /** Returns the fields of other classes for which a class would need barriers if all those classes were tracked. */
     Map<MemberReference, TrackedClass> maxBarriers(ClassModel type, byte[] classFile) {
-        FieldChoice all = new FieldChoice(index, /* handles= */ false, (owner, field) -> true);
-        return foreignFields(type, classFile, other -> NestChoice.make(all, other, null, 1));
+        FieldChoice all = new FieldChoice(index, /* hasIndirectWrites= */ false, (owner, field) -> true);
+        return foreignFields(type, classFile, other -> NestChoice.describeFields(all, other));
     }
 
     // ---- the barriers of an accessing class
@@ -197,7 +208,7 @@ final class OutsideFieldAccess {
                 foreignFields(type, classFile, other -> trackedClassOf(other, decide));
         if (own != null) {
             foreignFields.values().removeIf(each -> own.find(each.name()) != null);
-            return own.near(foreignFields);
+            return own.withForeignFields(foreignFields);
         }
         if (foreignFields.isEmpty()) {
             return null;
@@ -216,17 +227,17 @@ final class OutsideFieldAccess {
     }
 
     /**
-     * Maps a class's references to near fields of other classes to the tracked class that logs each field.
+     * Maps a class's references to foreign fields to the tracked class that logs each field.
      *
      * @param tracked describes a declaring class; null if it is not tracked
      */
     private Map<MemberReference, TrackedClass> foreignFields(
             ClassModel type, byte[] classFile, Function<ClassModel, @Nullable TrackedClass> tracked) {
         Map<MemberReference, TrackedClass> foreignFields = new HashMap<>();
-        accesses.by(type, classFile).forEach((named, declared) -> {
+        accesses.accessedBy(type, classFile).forEach((named, declared) -> {
             ClassModel owner = index.find(declared.owner()).orElse(null);
             TrackedClass other = owner == null ? null : tracked.apply(owner);
-            if (other != null && other.field(declared.name(), declared.descriptor()) != null) {
+            if (other != null && other.loggedField(declared.name(), declared.descriptor()) != null) {
                 foreignFields.put(named, other);
             }
         });
@@ -242,18 +253,19 @@ final class OutsideFieldAccess {
         return nest == null ? null : nest.find(other.name());
     }
 
-    /** Reconstructs the description of an already woven class from its constants. */
+    /** Reconstructs the description of an already woven class; null if it logs no field that other nests can access. */
     private @Nullable TrackedClass describeWoven(ClassModel type) {
-        Object near = type.field(Marks.NEAR).map(FieldModel::constant).orElse(null);
-        if (!(near instanceof String names)) {
+        Object constant = type.field(Marks.NEAR).map(FieldModel::constant).orElse(null);
+        if (!(constant instanceof String names)) {
             return null;
         }
-        Set<String> closed = Set.of(names.split(","));
+        Set<String> logged = Set.of(names.split(","));
         FieldChoice choice =
-                new FieldChoice(index, /* handles= */ false, (owner, field) -> closed.contains(field.name()));
-        boolean marked = type.method(Names.WROTE, "(L" + type.name() + ";Z)V").isPresent();
-        boolean met = type.method(Names.MET, "(L" + type.name() + ";Ljava/lang/Object;)V")
+                new FieldChoice(index, /* hasIndirectWrites= */ false, (owner, field) -> logged.contains(field.name()));
+        // Earlier versions did not generate the methods that notify the keeper, so barriers must not call missing ones.
+        boolean hasMark = type.method(Names.WROTE, "(L" + type.name() + ";Z)V").isPresent();
+        boolean reportsReads = type.method(Names.MET, "(L" + type.name() + ";Ljava/lang/Object;)V")
                 .isPresent();
-        return NestChoice.make(choice, type, null, 1).asWoven(marked, met);
+        return NestChoice.describeFields(choice, type).asWoven(hasMark, reportsReads);
     }
 }

@@ -30,13 +30,15 @@ final class OwnedTypes {
 
     private final ClassIndex index;
     private final String wovenInterface;
+    /** Identifies the library classes, which never count as owned, since they stay unwoven. */
     private final LibraryClasses libraries;
+
     private final Set<String> owned = ConcurrentHashMap.newKeySet();
     private final Set<String> inherited = ConcurrentHashMap.newKeySet();
     /** The owned types, their superclasses, and the nestmates of both, which {@link #mayConcern} accepts by name. */
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
     /** A cache of the direct supertypes of each class, without those of the platform. */
-    private final Map<String, List<String>> above = new ConcurrentHashMap<>();
+    private final Map<String, List<String>> supertypesByName = new ConcurrentHashMap<>();
 
     /**
      * Creates an empty set.
@@ -53,9 +55,9 @@ final class OwnedTypes {
     void add(StateTypes types) {
         if (owned.size() < LIMIT) {
             types.declared().forEach(this::add);
-            Set<String> above = libraries.inherited(types);
-            inherited.addAll(above);
-            above.forEach(this::watchNest);
+            Set<String> superclasses = libraries.inherited(types);
+            inherited.addAll(superclasses);
+            superclasses.forEach(this::watchNest);
         }
     }
 
@@ -87,7 +89,11 @@ final class OwnedTypes {
         return inherited.contains(name);
     }
 
-    /** Returns whether a class or one of its nest mates may be owned. Returns quickly if no type is owned. */
+    /**
+     * Returns whether a class or one of its nest mates may be owned. Returns quickly if no type is owned.
+     *
+     * @param near the first place to search for the class files of supertypes
+     */
     boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
         if (watched.isEmpty()) {
             return false;
@@ -114,7 +120,7 @@ final class OwnedTypes {
             if (next.equals(wovenInterface) || owned.contains(next)) {
                 return true;
             }
-            for (String each : above(next, near)) {
+            for (String each : directSupertypes(next, near)) {
                 if (seen.add(each)) {
                     pending.add(each);
                 }
@@ -123,11 +129,11 @@ final class OwnedTypes {
         return false;
     }
 
-    private List<String> above(String name, ClassIndex.ClassFiles near) {
-        List<String> known = above.get(name);
+    private List<String> directSupertypes(String name, ClassIndex.ClassFiles near) {
+        List<String> known = supertypesByName.get(name);
         if (known == null) {
             known = read(name, near);
-            above.put(name, known);
+            supertypesByName.put(name, known);
         }
         return known;
     }

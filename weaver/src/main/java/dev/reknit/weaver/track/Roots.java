@@ -28,6 +28,12 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
      */
     record Owner(Member member, List<MethodModel> methods) {}
 
+    /**
+     * Finds the roots of a nest, and registers the jar or folder of each checkpointed class as the application's.
+     *
+     * @param types the types in checkpointed state
+     * @param saved the types in durable state
+     */
     static Roots of(NestMembers nest, TrackingDecisions.Plans plans, OwnedTypes types, OwnedTypes saved) {
         List<Owner> owners = new ArrayList<>();
         boolean inherited = false;

@@ -7,6 +7,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.NestMembers.Member;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,29 +30,34 @@ final class SavedChoice {
 
     private final NestMembers nest;
     private final ClassIndex index;
-    private final Superclasses.Known known;
-    private final Function<ClassModel, @Nullable String> durable;
+    private final Superclasses.Known isSuperclassSaveable;
+    private final Function<ClassModel, @Nullable String> allowlistOf;
     private final Injected injected;
     private final LibraryClasses libraries;
-    private final Map<String, Optional<SavedClass>> chosen = new LinkedHashMap<>();
+
+    /** The classes whose examination has begun. Damaged class files may extend each other in a cycle. */
+    private final Set<String> visited = new HashSet<>();
+
+    private final Map<String, SavedClass> chosen = new HashMap<>();
 
     /**
      * Prepares the selection.
      *
-     * @param known tests whether a superclass in another nest is saveable
-     * @param durable supplies the names for {@link SavedClass#classes}
+     * @param isSuperclassSaveable tests a superclass in another nest; yields null if that cannot be known
+     * @param allowlistOf returns the names of the classes that the state of a durable class may contain, separated by
+     *     commas; null for a class that is not durable
      */
     SavedChoice(
             NestMembers nest,
             ClassIndex index,
-            Superclasses.Known known,
-            Function<ClassModel, @Nullable String> durable,
+            Superclasses.Known isSuperclassSaveable,
+            Function<ClassModel, @Nullable String> allowlistOf,
             LibraryClasses libraries) {
         this.libraries = libraries;
         this.nest = nest;
         this.index = index;
-        this.known = known;
-        this.durable = durable;
+        this.isSuperclassSaveable = isSuperclassSaveable;
+        this.allowlistOf = allowlistOf;
         this.injected = new Injected(index);
     }
 
@@ -59,21 +65,20 @@ final class SavedChoice {
     Map<String, SavedClass> choose() {
         Map<String, SavedClass> saved = new LinkedHashMap<>();
         for (Member each : nest.members().values()) {
-            choose(each.type(), new HashSet<>()).ifPresent(one -> saved.put(one.name(), one));
+            choose(each.type()).ifPresent(one -> saved.put(one.name(), one));
         }
         return saved;
     }
 
-    private Optional<SavedClass> choose(ClassModel type, Set<String> inProgress) {
-        Optional<SavedClass> made = chosen.get(type.name());
-        if (made == null && inProgress.add(type.name())) {
-            made = make(type, inProgress);
-            chosen.put(type.name(), made);
+    /** Examines a class once, and returns its description if it is saveable. */
+    private Optional<SavedClass> choose(ClassModel type) {
+        if (visited.add(type.name())) {
+            examine(type).ifPresent(saveable -> chosen.put(type.name(), saveable));
         }
-        return made == null ? Optional.empty() : made;
+        return Optional.ofNullable(chosen.get(type.name()));
     }
 
-    private Optional<SavedClass> make(ClassModel type, Set<String> inProgress) {
+    private Optional<SavedClass> examine(ClassModel type) {
         String parent = type.superName();
         if (parent == null
                 || type.local()
@@ -81,23 +86,28 @@ final class SavedChoice {
                 || hasWhitespaceInNames(type)) {
             return Optional.empty();
         }
-        Boolean isParentSaveable = isSaved(parent, type, inProgress);
-        if (isParentSaveable == null || (!isParentSaveable && !isStatelessBase(parent, type))) {
+        Boolean isParentSaveable = isSaveable(parent, type);
+        if (isParentSaveable == null) {
+            return Optional.empty(); // The generated methods must know whether to call those of the superclass.
+        }
+        if (!isParentSaveable && !isStatelessBase(parent, type)) {
             return Optional.empty();
         }
         List<FieldModel> fields = type.fields().stream().filter(State::has).toList();
-        boolean made = !injected.isOnlyMadeByItsConstructor(type);
-        String classes = durable.apply(type);
-        boolean reflects = classes != null && Reflection.isReached(index, type, classes);
+        // A durable class is created by its own constructors, and a further one would confuse Spring's injection.
+        boolean hasRecoveryConstructor = !injected.isOnlyMadeByItsConstructor(type);
+        String allowlist = allowlistOf.apply(type);
+        // No barrier sees a write by reflection, so the runtime must know which durable classes may make one.
+        boolean mayWriteByReflection = allowlist != null && Reflection.isReached(index, type, allowlist);
         return Optional.of(new SavedClass(
                 type.name(),
                 isParentSaveable,
-                made,
+                hasRecoveryConstructor,
                 fields,
-                classes,
-                reflects,
+                allowlist,
+                mayWriteByReflection,
                 libraries.isOutsideApplication(type),
-                libraries.assumedPattern(type)));
+                libraries.packageRulePattern(type)));
     }
 
     /**
@@ -110,14 +120,14 @@ final class SavedChoice {
     }
 
     /** Returns whether a superclass is saveable; null if that is not known. */
-    private @Nullable Boolean isSaved(String parent, ClassModel subclass, Set<String> inProgress) {
+    private @Nullable Boolean isSaveable(String parent, ClassModel subclass) {
         if (RawClassFile.isPlatform(parent)) {
             return false;
         }
         Member nestmate = nest.members().get(parent);
         return nestmate != null
-                ? Boolean.valueOf(choose(nestmate.type(), inProgress).isPresent())
-                : known.is(parent, subclass.name());
+                ? Boolean.valueOf(choose(nestmate.type()).isPresent())
+                : isSuperclassSaveable.is(parent, subclass.name());
     }
 
     /**
@@ -132,9 +142,14 @@ final class SavedChoice {
         return type != null
                 && type.superName() != null
                 && type.fields().stream().noneMatch(State::has)
-                && (type.fields().stream().allMatch(FieldModel::isStatic) || !libraries.hasForm(parent))
+                && !maySerializeUnsavedFields(type)
                 && hasPlainConstructor(type, subclass)
                 && isStatelessBase(type.superName(), type);
+    }
+
+    /** A library class with its own serialized form may keep data in any instance field, even a transient one. */
+    private boolean maySerializeUnsavedFields(ClassModel type) {
+        return !type.fields().stream().allMatch(FieldModel::isStatic) && libraries.hasForm(type.name());
     }
 
     private static boolean hasPlainConstructor(ClassModel type, ClassModel subclass) {

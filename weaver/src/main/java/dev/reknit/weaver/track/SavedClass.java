@@ -10,21 +10,21 @@ import org.jspecify.annotations.Nullable;
  * @param name the internal name
  * @param chained whether its superclass is saveable too; if not, the superclass is stateless and has a no-argument
  *     constructor
- * @param made whether instances are created from stored data; if not, the class's own constructors create the
- *     instances, and the stored values are then written to their fields
+ * @param hasRecoveryConstructor whether a generated constructor creates instances from stored data; if not, the class's
+ *     own constructors create them, and the stored values are then written to their fields
  * @param fields the state fields that the class declares, in stored order
- * @param classes for a durable class, the names of the classes that its state may contain, separated by commas;
+ * @param allowlist for a durable class, the names of the classes that its state may contain, separated by commas;
  *     otherwise null
  * @param reflects whether it is a durable class whose methods can reach a write by reflection
  * @param library whether it comes from outside the application, and is woven only because saving requires that
- * @param assumed the pattern of the package rule, if only that rule has the class woven; otherwise null
+ * @param packageRulePattern the pattern of the package rule, if only that rule has the class woven; otherwise null
  */
 public record SavedClass(
         String name,
         boolean chained,
-        boolean made,
+        boolean hasRecoveryConstructor,
         List<FieldModel> fields,
-        @Nullable String classes,
+        @Nullable String allowlist,
         boolean reflects,
         boolean library,
-        @Nullable String assumed) {}
+        @Nullable String packageRulePattern) {}

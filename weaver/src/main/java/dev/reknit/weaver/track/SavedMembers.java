@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.state.Initializer;
 import dev.reknit.weaver.check.state.TransientInitializers;
+import dev.reknit.weaver.check.state.TransientInitializers.SavedInitializers;
 import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
@@ -12,7 +13,6 @@ import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.rewrite.Encoded;
 import dev.reknit.weaver.rewrite.Limits;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,33 +59,46 @@ final class SavedMembers {
     /**
      * Writes the members.
      *
-     * @param named the fields whose comparators or clocks a constructor names
+     * @param named the fields that hold a comparator or clock, such as a lambda, which is saved by the name of its field
+     *     instead of by value
      * @param creations makes code create tracked collections
      */
     void write(Set<String> named, UnaryOperator<MethodVisitor> creations) {
         writeShape();
-        Set<String> generated = GeneratedFields.of(type, saved, index);
-        if (!generated.isEmpty()) {
-            addConstant(Marks.PREFIX + "generated", "Ljava/lang/String;", String.join(",", generated));
-        }
+        listGeneratedFinals();
         writeInitializers(named, creations);
-        if (saved.reflects()) {
-            addConstant(Names.REFLECTS, "Z", 1);
-        }
-        if (saved.library()) {
-            addConstant(Marks.LIBRARY, "Z", 1);
-        }
-        if (saved.assumed() != null) {
-            addConstant(PackageRule.MARK, "Ljava/lang/String;", saved.assumed());
-        }
-        // made(): objects are created from stored data, rather than by the class's own constructors.
-        if (saved.made()) {
+        writeFlags();
+        if (saved.hasRecoveryConstructor()) {
             writeConstructor();
         }
         writeSave(Names.SAVE_FINAL, /* finals= */ true);
         writeSave(Names.SAVE, /* finals= */ false);
         writeLoad();
         writeRefill();
+    }
+
+    /**
+     * Lists the final fields that a constructor sets from a clock or a random source, such as ids. Recovery assigns
+     * their saved values instead of keeping the constructor's.
+     */
+    private void listGeneratedFinals() {
+        Set<String> generated = GeneratedFields.of(type, saved, index);
+        if (!generated.isEmpty()) {
+            addConstant(Marks.PREFIX + "generated", "Ljava/lang/String;", String.join(",", generated));
+        }
+    }
+
+    /** Adds the constants that tell the runtime facts about the class. */
+    private void writeFlags() {
+        if (saved.reflects()) { // Methods may write by reflection, so each commit compares the whole state.
+            addConstant(Names.REFLECTS, "Z", 1);
+        }
+        if (saved.library()) { // Verification does not treat the class as the application's own.
+            addConstant(Marks.LIBRARY, "Z", 1);
+        }
+        if (saved.packageRulePattern() != null) { // An error of recovery suggests this value for the option "state".
+            addConstant(PackageRule.MARK, "Ljava/lang/String;", saved.packageRulePattern());
+        }
     }
 
     /**
@@ -135,23 +148,32 @@ final class SavedMembers {
     }
 
     /**
-     * Generates methods that evaluate field initializers. Recovery calls them for fields that a stored object
-     * lacks, and for comparators.
+     * Copies field initializers into static methods, which recovery can run without a constructor:
+     *
+     * <ul>
+     *   <li>An {@code initial$} method yields the value that every constructor leaves in a field. It recreates a named
+     *       comparator or clock, or fills a final field that was added after the object was saved.
+     *   <li>A {@code default$} method fills an added field that is not final. Some constructors may overwrite its
+     *       value.
+     * </ul>
+     *
+     * <p>A durable class needs no methods for added fields, because its own constructor runs before recovery.
      */
     private void writeInitializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
-        Map<String, Initializer> defaults = new HashMap<>();
-        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index, defaults);
-        listInitialized(initializers);
+        SavedInitializers initializers = TransientInitializers.ofSavedWithDefaults(type, index);
+        listInitialized(initializers.definite());
+        boolean fillsAddedFields = !isDurable();
         for (FieldModel each : saved.fields()) {
-            Initializer initializer = initializers.get(each.name());
-            // The runtime takes an "initial" method for the value that every constructor leaves in the field.
-            if (initializer != null && (named.contains(each.name()) || (each.isFinal() && !isDurable()))) {
-                writeInitializer("initial$", each, initializer, creations);
+            Initializer definite = initializers.definite().get(each.name());
+            if (definite != null && (named.contains(each.name()) || (fillsAddedFields && each.isFinal()))) {
+                writeInitializer("initial$", each, definite, creations);
             }
-            if (!each.isFinal() && !isDurable()) {
-                Initializer defaultValue = defaults.get(each.name());
-                if (defaultValue != null && (initializer == null || !UnwovenClasses.isReset(defaultValue))) {
-                    writeInitializer("default$", each, defaultValue, creations);
+            Initializer byDefault = initializers.defaults().get(each.name());
+            if (byDefault != null && fillsAddedFields && !each.isFinal()) {
+                // A field that starts as null, 0 or false in every constructor needs no method.
+                boolean alwaysStartsEmpty = definite != null && UnwovenClasses.isReset(byDefault);
+                if (!alwaysStartsEmpty) {
+                    writeInitializer("default$", each, byDefault, creations);
                 }
             }
         }
@@ -159,7 +181,7 @@ final class SavedMembers {
 
     /** Returns whether the class is durable itself, as opposed to a part of a durable object's state. */
     private boolean isDurable() {
-        return saved.classes() != null;
+        return saved.allowlist() != null;
     }
 
     private void writeInitializer(

@@ -14,19 +14,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions that durable state needs in addition to tracking: which classes are made <i>saveable</i>, so that their
- * objects can be written to a store, and the <i>allowlist</i> of each durable class, which names the classes that
- * recovery may instantiate. It also holds the {@link Helpers} and the {@link WorkflowClasses}. Thread-safe.
+ * The decisions that durable state needs in addition to tracking. Thread-safe.
+ *
+ * <p>It first collects facts from the classes that it is shown: the types in durable state, the subtypes of each type,
+ * and the renamed classes. From these, {@link #choose} decides which classes are made <i>saveable</i>, so that their
+ * objects can be written to a store, and computes the <i>allowlist</i> of each durable class, which names the classes
+ * that recovery may instantiate. Afterwards, {@link #outdated} reports the classes for which that came too late. It
+ * also owns the {@link Helpers} and the {@link WorkflowClasses}, which are found along the way.
  */
 final class Saving {
     private final ClassIndex index;
+    private final TrackingDecisions.Scope scope;
     private final Decisions decisions;
     /** The types known so far to occur in durable state. */
-    private final OwnedTypes types;
+    private final OwnedTypes durableTypes;
 
     private final Helpers helpers;
     private final WorkflowClasses workflows;
@@ -39,12 +43,13 @@ final class Saving {
         this.helpers = new Helpers(index, scope, decisions);
         this.workflows = new WorkflowClasses(index, scope);
         this.index = index;
+        this.scope = scope;
         this.decisions = decisions;
-        this.types = new OwnedTypes(index, OwnedTypes.SAVEABLE, libraries);
+        this.durableTypes = new OwnedTypes(index, OwnedTypes.SAVEABLE, libraries);
     }
 
-    OwnedTypes types() {
-        return types;
+    OwnedTypes durableTypes() {
+        return durableTypes;
     }
 
     WorkflowClasses workflows() {
@@ -58,6 +63,8 @@ final class Saving {
     Helpers helpers() {
         return helpers;
     }
+
+    // ---- collecting facts
 
     /** Lets recovery find a class by its former names, if it has any, although no field may declare the class. */
     void addIfRenamed(byte[] classFile) {
@@ -73,12 +80,16 @@ final class Saving {
     /** Registers a class that is already woven. */
     void woven(ClassModel type) {
         if (Names.isSaveable(type)) {
-            types.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
+            durableTypes.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
         }
     }
 
-    /** Makes the arguments and results of the workflows and steps of a class saveable. */
-    void addRecorded(ClassModel type, OwnedTypes tracked) {
+    /**
+     * Registers the arguments and results of the workflows and steps of a class as durable state.
+     *
+     * @param checkpointedTypes receives them too, because only tracked nests are made saveable
+     */
+    void addWorkflowTypes(ClassModel type, OwnedTypes checkpointedTypes) {
         RecordedMethods recorded = new RecordedMethods(type, index);
         List<MethodModel> methods = new ArrayList<>();
         for (MethodModel each : type.methods()) {
@@ -87,21 +98,40 @@ final class Saving {
             }
         }
         if (!methods.isEmpty()) {
-            types.libraries().addApplication(type.name());
+            durableTypes.libraries().addApplication(type.name());
             workflows.add(type, methods);
             StateTypes values = StateTypes.ofCalls(methods, index);
-            tracked.add(values);
-            types.add(values);
+            checkpointedTypes.add(values);
+            durableTypes.add(values);
         }
     }
+
+    // ---- choosing the saveable classes
 
     /**
      * Returns a copy of a nest that includes its saveable classes.
      *
-     * @param tracked tests whether a superclass is tracked, and makes that decision if it is still open
+     * @param tracked decides on a superclass if that is still open; yields null if its tracking cannot be known
      */
     TrackedNest choose(
             TrackedNest nest, NestMembers nestMembers, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
+        addAsSubtypes(nestMembers);
+        Superclasses.Known isSuperclassSaveable = (name, subclass) -> {
+            // The decision on the tracking of a superclass includes that on its saving.
+            boolean isDecided = tracked.is(name, subclass) != null;
+            return isDecided ? Boolean.valueOf(isSaved(name)) : null;
+        };
+        return nest.with(new SavedChoice(
+                        nestMembers,
+                        index,
+                        isSuperclassSaveable,
+                        type -> allowlistWithRenamed(type, nestMembers, plans),
+                        durableTypes.libraries())
+                .choose());
+    }
+
+    /** Lets allowlists admit the classes of a nest wherever a field declares one of their supertypes. */
+    private void addAsSubtypes(NestMembers nestMembers) {
         for (Member each : nestMembers.members().values()) {
             for (String parent : each.type().supertypes()) {
                 if (!RawClassFile.isPlatform(parent)) {
@@ -109,15 +139,6 @@ final class Saving {
                 }
             }
         }
-        // Whether a superclass is saved is known once its tracking is decided.
-        Superclasses.Known known = (name, subclass) -> tracked.is(name, subclass) == null ? null : isSaved(name);
-        return nest.with(new SavedChoice(
-                        nestMembers,
-                        index,
-                        known,
-                        type -> allowlistWithRenamed(type, nestMembers, plans),
-                        types.libraries())
-                .choose());
     }
 
     private boolean isSaved(String name) {
@@ -156,41 +177,45 @@ final class Saving {
         return helpers.record(durable, () -> allowlist(durable, classFile, plans));
     }
 
-    /** Returns the problems with classes that were woven earlier; see {@link TrackingDecisions#outdated}. */
+    // ---- reporting the classes that are not saveable
+
+    /**
+     * Returns the problems with the classes in the state of a durable class.
+     *
+     * @param nest the class's tracked nest; null if the class was woven earlier
+     * @param logsEffects whether its journal holds redo records, rather than calls with their arguments
+     */
     List<TrackingDecisions.Failure> outdated(
             ClassModel type,
             byte[] classFile,
             @Nullable TrackedNest nest,
             TrackingDecisions.Plans plans,
-            TrackingDecisions.Scope scope,
             boolean logsEffects) {
-        Predicate<String> library = each -> types.libraries().contains(each) || extendsUnwovenState(each);
-        Predicate<String> passed = each -> scope.covers(each) && decisions.hasPassed(each) && !library.test(each);
+        List<MethodModel> withStoredArguments =
+                new ArrayList<>(Roots.withArguments(plans.checkpointed(type, classFile)));
+        if (logsEffects) {
+            withStoredArguments.removeIf(Roots::isJournaledWithoutArguments); // Redo records omit these arguments.
+        }
+        Outdated checks = new Outdated(index, type, this::wasSkippedTooEarly, this::isUnwovenLibraryClass);
+        SavedClass saved = nest == null ? null : nest.saved().get(type.name());
+        boolean getsAllowlistNow = saved != null && saved.allowlist() != null;
+        return getsAllowlistNow
+                ? checks.ofNewDurableClass(withStoredArguments, subtypes, logsEffects)
+                : checks.ofWovenDurableClass(withStoredArguments, subtypes);
+    }
 
-        SavedClass known = nest == null ? null : nest.saved().get(type.name());
-        List<MethodModel> methods = new ArrayList<>(Roots.withArguments(plans.checkpointed(type, classFile)));
-        if (logsEffects) {
-            methods.removeIf(Roots::isJournaledWithoutArguments);
-        }
-        boolean isWovenNow = known != null && known.classes() != null;
-        Outdated outdated = new Outdated(index, type, passed, library);
-        String stored = AllowedClasses.of(type, methods, index, subtypes);
-        if (!isWovenNow) {
-            return outdated.missingFromAllowlist(stored);
-        }
-        List<TrackingDecisions.Failure> found = outdated.unsaveableParts(stored);
-        if (logsEffects) {
-            found.addAll(outdated.unwoven(AllowedClasses.exposed(type, methods, index, subtypes)));
-        }
-        if (found.isEmpty()) {
-            found.addAll(outdated.mutablePartsOfOtherModules(AllowedClasses.exposed(type, methods, index, subtypes)));
-        }
-        return found;
+    /** Returns whether a class could have been woven, but was left untracked before it was known to be state. */
+    private boolean wasSkippedTooEarly(String name) {
+        return scope.covers(name) && decisions.isLeftUntracked(name) && !isUnwovenLibraryClass(name);
+    }
+
+    private boolean isUnwovenLibraryClass(String name) {
+        return durableTypes.libraries().contains(name) || extendsUnwovenState(name);
     }
 
     /** Returns whether a class stays unwoven because it inherits fields from a class that cannot be woven here. */
     private boolean extendsUnwovenState(String name) {
-        return decisions.hasPassed(name)
+        return decisions.isLeftUntracked(name)
                 && index.find(name).map(index::withSuperclasses).orElse(List.of()).stream()
                         .anyMatch(each -> index.origin(each.name()).isOutOfReach()
                                 && !Names.isSaveable(each)

@@ -41,9 +41,9 @@ final class StateAccount {
      * @param checkpointed whether the class has a checkpointed method
      */
     StateAccount(ClassIndex index, Predicate<String> logs, boolean checkpointed) {
-        this.choice = FieldChoice.ofPrivate(index, false);
+        this.choice = FieldChoice.forTypeQueries(index);
         this.index = index;
-        this.superclasses = new Superclasses(index, (name, subclass) -> null);
+        this.superclasses = new Superclasses(index);
         this.logs = logs;
         this.whenCopied = checkpointed ? "at the start of every call" : "when a call accesses it";
     }
@@ -56,7 +56,7 @@ final class StateAccount {
     List<StateField> ofTracked(ClassModel type, Set<String> copied) {
         return type.fields().stream()
                 .filter(State::has)
-                .map(each -> copied.contains(each.name()) ? written(each) : held(each))
+                .map(each -> copied.contains(each.name()) ? ofCopiedField(each) : ofLoggedField(each))
                 .toList();
     }
 
@@ -79,7 +79,7 @@ final class StateAccount {
     }
 
     /** Describes a field that code without barriers may write. */
-    private StateField written(FieldModel field) {
+    private StateField ofCopiedField(FieldModel field) {
         String why;
         if ((field.access() & Opcodes.ACC_PRIVATE) != 0) {
             why = "code of its nest writes fields by handles, field updaters or reflection, which cannot be logged";
@@ -92,7 +92,7 @@ final class StateAccount {
     }
 
     /** Describes a logged field. Its value may still need copying. */
-    private StateField held(FieldModel field) {
+    private StateField ofLoggedField(FieldModel field) {
         if (isShared(field.descriptor())) {
             return field.isFinal() ? new StateField(field.name(), Handling.SHARED, null) : tracked(field);
         }
@@ -114,13 +114,15 @@ final class StateAccount {
     }
 
     private static StateField tracked(FieldModel field) {
-        String why = FieldChoice.isNear(field) ? "only classes of its build write it, and log that" : null;
+        String why = FieldChoice.isPackagePrivateOrProtected(field)
+                ? "only classes of its build write it, and log that"
+                : null;
         return new StateField(field.name(), Handling.TRACKED, why);
     }
 
     /** Returns whether the values of a type are immutable, or not state. */
     private boolean isShared(String descriptor) {
-        if (choice.isShared(descriptor)) {
+        if (choice.needsNoCopy(descriptor)) {
             return true;
         }
         Type type = Type.getType(descriptor);

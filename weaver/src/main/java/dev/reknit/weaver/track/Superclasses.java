@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** Queries about the superclasses of a class. */
 final class Superclasses {
     private final ClassIndex index;
-    private final Known known;
 
     /** Answers a question about a superclass in another nest. */
     @FunctionalInterface
@@ -26,9 +25,8 @@ final class Superclasses {
         Boolean is(String name, String subclass);
     }
 
-    Superclasses(ClassIndex index, Known known) {
+    Superclasses(ClassIndex index) {
         this.index = index;
-        this.known = known;
     }
 
     /**
@@ -73,10 +71,5 @@ final class Superclasses {
             }
         }
         return Kind.UNKNOWN;
-    }
-
-    @Nullable
-    Boolean isTracked(String name, String subclass) {
-        return known.is(name, subclass);
     }
 }

@@ -21,24 +21,32 @@ import java.util.function.Predicate;
  * Not thread-safe.
  */
 public final class Survey {
-    private final OwnedTypes types;
+    /** The owned types of all checkpointed classes, which will be tracked. */
+    private final OwnedTypes checkpointedTypes;
+    /** Has the owned types of the durable classes alone, which will also be made saveable, and all known subtypes. */
     private final Saving saving;
+
     private final OutsideFieldAccess outsideAccess;
+    /** Tells which methods of a class are checkpointed, and whether the class is durable. */
     private final TrackingDecisions.Plans plans;
+
     private final ClassIndex index;
     private final Predicate<byte[]> mayBeCheckpointed;
 
-    /** Tasks that find the helpers of each durable class, once all subtypes are known. */
-    private final List<Runnable> helpers = new ArrayList<>();
+    /**
+     * For each durable class, a search for its <i>helpers</i>: the classes outside its state whose reads of the time
+     * and of random values must go through the journal. The searches wait until all subtypes are known.
+     */
+    private final List<Runnable> helperSearches = new ArrayList<>();
 
     Survey(
-            OwnedTypes types,
+            OwnedTypes checkpointedTypes,
             Saving saving,
             OutsideFieldAccess outsideAccess,
             TrackingDecisions.Plans plans,
             ClassIndex index,
             Predicate<byte[]> mayBeCheckpointed) {
-        this.types = types;
+        this.checkpointedTypes = checkpointedTypes;
         this.saving = saving;
         this.outsideAccess = outsideAccess;
         this.plans = plans;
@@ -55,8 +63,10 @@ public final class Survey {
         }
         for (String each : OwnedTypes.supertypes(pool.get())) {
             saving.subtypes().add(each, name);
-            if (index.annotated(each).isPresent()) { // The subclass may override a step with more specific types.
-                index.find(name).ifPresent(type -> saving.addRecorded(type, types));
+            // An annotated supertype may declare a step, which this class may override with more specific types. Those
+            // are stored, although the class itself has no annotation.
+            if (index.annotated(each).isPresent()) {
+                index.find(name).ifPresent(type -> saving.addWorkflowTypes(type, checkpointedTypes));
             }
         }
         outsideAccess.add(name, pool.get(), classFile);
@@ -64,18 +74,21 @@ public final class Survey {
         return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);
     }
 
-    /** Makes an added class saveable, although no durable class of this build may refer to it. */
+    /**
+     * Makes an added class saveable, although no durable class of this build may refer to it. The plugins call this for
+     * each class of a module that is woven with {@code state = true}.
+     */
     public void addState(String name) {
-        saving.helpers().addOwnModule();
+        saving.helpers().addOwnModule(); // The journaled methods of other modules may call any class here.
         index.find(name).ifPresent(type -> {
             saving.workflows().add(type, List.of()); // The workflows of other modules may receive its records.
             StateTypes state = StateTypes.of(type, index);
-            types.add(state);
-            saving.types().add(state);
+            checkpointedTypes.add(state);
+            saving.durableTypes().add(state);
         });
     }
 
-    /** Adds a class of another module. */
+    /** Adds a class of another module. Only its former names matter, by which recovery must be able to find it. */
     public void addOfModule(byte[] classFile) {
         saving.addIfRenamed(classFile);
     }
@@ -95,14 +108,14 @@ public final class Survey {
             ClassModel type = ClassModelReader.whole(classFile);
             List<MethodModel> methods = plans.checkpointed(type, classFile);
             boolean durable = plans.isDurable(type);
-            saving.addRecorded(type, types);
+            saving.addWorkflowTypes(type, checkpointedTypes);
             if (durable || !methods.isEmpty()) {
-                types.libraries().addApplication(type.name());
+                checkpointedTypes.libraries().addApplication(type.name());
                 StateTypes stateTypes = StateTypes.of(type, Roots.withArguments(methods), index);
-                types.add(stateTypes);
+                checkpointedTypes.add(stateTypes);
                 if (durable) {
-                    saving.types().add(stateTypes);
-                    helpers.add(() -> saving.recordHelpers(type, classFile, plans));
+                    saving.durableTypes().add(stateTypes);
+                    helperSearches.add(() -> saving.recordHelpers(type, classFile, plans));
                 }
             }
             return durable || !methods.isEmpty();
@@ -114,21 +127,21 @@ public final class Survey {
     /**
      * Computes the closure of the owned types over subclasses and fields. Call this after all classes were added.
      *
-     * @return the names of the owned types and their superclasses, plus descriptions of the helpers of journaled
-     *     methods and of the accesses to other classes' fields
+     * @return a summary of the findings, for tests; weaving does not use it. It has the names of the owned types and
+     *     their superclasses, and a line for each helper and each access to another class's field
      */
     public Set<String> finish() {
-        follow(types);
-        follow(saving.types());
-        Set<String> all = types.names();
-        all.addAll(types.inherited());
+        follow(checkpointedTypes);
+        follow(saving.durableTypes());
+        Set<String> all = checkpointedTypes.names();
+        all.addAll(checkpointedTypes.inherited());
         all.addAll(outsideAccess.finish());
-        helpers.forEach(Runnable::run);
+        helperSearches.forEach(Runnable::run);
         all.addAll(saving.helpers().found());
         return all;
     }
 
-    /** Adds the state of the subtypes of owned types, and the superclasses of their nests, until nothing is added. */
+    /** Adds the state of the subtypes of owned checkpointedTypes, and the superclasses of their nests, until nothing is added. */
     private void follow(OwnedTypes owned) {
         Set<String> followed = new HashSet<>();
         boolean more = true;
@@ -170,10 +183,8 @@ public final class Survey {
         index.find(host).ifPresent(each -> mates.addAll(each.nest().members()));
         Set<String> superclasses = new TreeSet<>();
         for (String mate : mates) {
-            List<String> names = index.find(mate)
-                    .map(new Superclasses(index, (parent, subclass) -> null)::of)
-                    .orElse(null);
-            superclasses.addAll(names == null ? List.of() : names);
+            // A class whose superclasses cannot be tracked yields nothing.
+            index.find(mate).map(new Superclasses(index)::of).ifPresent(superclasses::addAll);
         }
         owned.add(StateTypes.ofNames(Set.of(), superclasses));
     }

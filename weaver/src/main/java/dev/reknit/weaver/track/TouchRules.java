@@ -236,7 +236,7 @@ final class TouchRules {
             Arrays.fill(barriers, Barrier.ESCAPING);
         } else {
             Arrays.fill(barriers, Barrier.PASSING);
-            barriers[0] = owner.equals(type.name()) || nest.marks(owner) ? Barrier.NONE : Barrier.CALLING;
+            barriers[0] = owner.equals(type.name()) || nest.hasMark(owner) ? Barrier.NONE : Barrier.CALLING;
         }
     }
 

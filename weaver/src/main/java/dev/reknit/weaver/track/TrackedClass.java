@@ -7,20 +7,22 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class whose instances log the changes of their fields.
+ * A class whose instances log the changes of their fields. Each state field is either <i>logged</i>, so that a barrier
+ * writes its old value to the undo log, or <i>copied</i> for the rollback because code without barriers can use it.
+ * {@link FieldChoice} decides that.
  *
  * @param name the internal name
  * @param trackedSuperclass the internal name of the nearest tracked superclass; null if there is none
  * @param level the number of its superclasses; 1 for a class that extends {@code Object}
- * @param logged the state fields that only code with barriers can write or, if they are {@code uncertain}, read; in
- *     saved order, including final ones
- * @param copied the other state fields
- * @param uncertain the names of the logged fields that may refer to untracked objects
- * @param parts the names of the fields that may refer, directly or indirectly, to an object that cannot report its
- *     changes
- * @param marked whether its instances have marks; classes woven by the earliest versions have none
- * @param met whether it has the method that reports exposed parts; earlier versions omitted it from a class that has
- *     only collections
+ * @param logged the logged fields, including final ones, in saved order
+ * @param copied the copied fields
+ * @param uncertain the names of the logged fields whose value may itself be an untracked object, such as an
+ *     {@code Object} or a {@code List}. Reading such a field needs a barrier, so that a call can copy the value
+ * @param reachingUntracked the names of the fields, logged or copied, through which code may reach an array or an
+ *     untracked object at any depth. Reading such a field notifies the keeper, which must then compare that object
+ * @param hasMark whether its instances have a mark field; classes woven by the earliest versions have none
+ * @param reportsReads whether it has the generated method that notifies the keeper of such a read; earlier versions
+ *     omitted it from a class that has only collections
  */
 public record TrackedClass(
         String name,
@@ -29,9 +31,9 @@ public record TrackedClass(
         List<FieldModel> logged,
         List<FieldModel> copied,
         Set<String> uncertain,
-        Set<String> parts,
-        boolean marked,
-        boolean met) {
+        Set<String> reachingUntracked,
+        boolean hasMark,
+        boolean reportsReads) {
 
     /** Describes a class that this version weaves. */
     TrackedClass(
@@ -41,15 +43,24 @@ public record TrackedClass(
             List<FieldModel> logged,
             List<FieldModel> copied,
             Set<String> uncertain,
-            Set<String> parts) {
-        this(name, trackedSuperclass, level, logged, copied, uncertain, parts, true, true);
+            Set<String> reachingUntracked) {
+        this(
+                name,
+                trackedSuperclass,
+                level,
+                logged,
+                copied,
+                uncertain,
+                reachingUntracked,
+                /* hasMark= */ true,
+                /* reportsReads= */ true);
     }
 
     /**
-     * Returns the logged fields that classes outside the nest can access, and need barriers for. Final fields of
-     * immutable types are excluded.
+     * Returns the logged fields that classes outside the nest can access, and need barriers for. A final field needs
+     * none if its value is immutable.
      */
-    List<FieldModel> near() {
+    List<FieldModel> fieldsOpenToOtherNests() {
         return logged.stream()
                 .filter(each -> !FieldChoice.isPrivate(each))
                 .filter(each -> !each.isFinal() || each.descriptor().startsWith("[") || uncertain.contains(each.name()))
@@ -57,32 +68,33 @@ public record TrackedClass(
     }
 
     /** Returns the access flags that make a generated method callable by every class that can access a logged field. */
-    int calledByWriters() {
-        boolean inherited = near().stream().anyMatch(each -> (each.access() & Opcodes.ACC_PROTECTED) != 0);
+    int generatedMethodAccess() {
+        boolean inherited =
+                fieldsOpenToOtherNests().stream().anyMatch(each -> (each.access() & Opcodes.ACC_PROTECTED) != 0);
         return Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (inherited ? Opcodes.ACC_PROTECTED : 0);
     }
 
     /** Returns the logged field with a name and type, or null if there is none. */
     @Nullable
-    FieldModel field(String field, String descriptor) {
+    FieldModel loggedField(String field, String descriptor) {
         return find(logged, field, descriptor);
     }
 
     /** Whether a field of the state has that name and type, and is written after the object is constructed. */
-    boolean writes(String field, String descriptor) {
+    boolean declaresNonFinal(String field, String descriptor) {
         FieldModel found = find(logged, field, descriptor);
         found = found == null ? find(copied, field, descriptor) : found;
         return found != null && !found.isFinal();
     }
 
     /** Whether a field of the state has that name and type. */
-    boolean holds(String field, String descriptor) {
+    boolean declares(String field, String descriptor) {
         return find(logged, field, descriptor) != null || find(copied, field, descriptor) != null;
     }
 
     /** Returns whether a state field may refer to an object that cannot report its changes. */
-    boolean hasParts() {
-        return !parts.isEmpty();
+    boolean mayReachUntracked() {
+        return !reachingUntracked.isEmpty();
     }
 
     private static @Nullable FieldModel find(List<FieldModel> in, String field, String descriptor) {
@@ -95,18 +107,26 @@ public record TrackedClass(
     }
 
     /** Returns this description for a class that an earlier build has woven. */
-    TrackedClass asWoven(boolean hasMarks, boolean hasMet) {
+    TrackedClass asWoven(boolean withMark, boolean withReadReports) {
         return new TrackedClass(
-                name, trackedSuperclass, level, logged, copied, uncertain, parts, hasMarks, hasMarks && hasMet);
+                name,
+                trackedSuperclass,
+                level,
+                logged,
+                copied,
+                uncertain,
+                reachingUntracked,
+                withMark,
+                withMark && withReadReports);
     }
 
     /** Returns whether a logged field is not final, so that its old value may have to be logged. */
-    boolean isSaved() {
+    boolean hasNonFinalLoggedField() {
         return logged.stream().anyMatch(each -> !each.isFinal());
     }
 
     /** Whether there is a field that may be written after the object is constructed. */
-    boolean isWritten() {
-        return isSaved() || copied.stream().anyMatch(each -> !each.isFinal());
+    boolean hasNonFinalField() {
+        return hasNonFinalLoggedField() || copied.stream().anyMatch(each -> !each.isFinal());
     }
 }

@@ -12,35 +12,36 @@ import org.jspecify.annotations.Nullable;
  * @param members the classes whose instances log their changes, by internal name; enums, records and interfaces are
  *     excluded, although their code has barriers too
  * @param saved the saveable classes; empty if no instance of the nest is durable
- * @param subclasses the tracked or saveable classes that inherit their mark field; the others declare it
- * @param java the lowest Java version that the woven classes will run on, if it is known to be higher than their class
- *     file version
- * @param near the tracked classes of other nests whose fields this nest accesses with barriers, by field reference
+ * @param inheritingMark the tracked or saveable classes that inherit their mark field; the others declare it
+ * @param minJavaVersion the lowest Java version that the woven classes will run on, if it is known to be higher than
+ *     their class file version
+ * @param foreignFields the tracked classes of other nests whose fields this nest accesses with barriers, by field
+ *     reference
  */
 public record TrackedNest(
         Map<String, TrackedClass> members,
         Map<String, SavedClass> saved,
-        Set<String> subclasses,
-        int java,
-        Map<MemberReference, TrackedClass> near) {
+        Set<String> inheritingMark,
+        int minJavaVersion,
+        Map<MemberReference, TrackedClass> foreignFields) {
     /** Creates a nest that runs on any Java version that its class files allow. */
-    public TrackedNest(Map<String, TrackedClass> members, Set<String> subclasses) {
-        this(members, Map.of(), subclasses, 0, Map.of());
+    public TrackedNest(Map<String, TrackedClass> members, Set<String> inheritingMark) {
+        this(members, Map.of(), inheritingMark, 0, Map.of());
     }
 
     /** Returns a copy with these saveable classes. */
     TrackedNest with(Map<String, SavedClass> others) {
-        return new TrackedNest(members, others, subclasses, java, near);
+        return new TrackedNest(members, others, inheritingMark, minJavaVersion, foreignFields);
     }
 
     /** Returns a copy with these classes of other nests. */
-    TrackedNest near(Map<MemberReference, TrackedClass> others) {
-        return new TrackedNest(members, saved, subclasses, java, others);
+    TrackedNest withForeignFields(Map<MemberReference, TrackedClass> others) {
+        return new TrackedNest(members, saved, inheritingMark, minJavaVersion, others);
     }
 
     /** Returns a copy with these classes that inherit their mark. */
-    TrackedNest subclasses(Set<String> known) {
-        return new TrackedNest(members, saved, known, java, near);
+    TrackedNest withInheritingMark(Set<String> known) {
+        return new TrackedNest(members, saved, known, minJavaVersion, foreignFields);
     }
 
     /**
@@ -57,7 +58,7 @@ public record TrackedNest(
     }
 
     /** Returns whether instances of a class have a mark field, because the class is tracked or saveable. */
-    boolean marks(String internalName) {
+    boolean hasMark(String internalName) {
         return members.containsKey(internalName) || saved.containsKey(internalName);
     }
 
@@ -67,24 +68,24 @@ public record TrackedNest(
      */
     @Nullable
     TrackedClass declaring(String owner, String field, String descriptor) {
-        return declaring(owner, field, descriptor, each -> each.field(field, descriptor) != null);
+        return declaring(owner, field, descriptor, each -> each.loggedField(field, descriptor) != null);
     }
 
     /** Like {@link #declaring(String, String, String)}, for any non-final state field, logged or not. */
     @Nullable
-    TrackedClass writing(String owner, String field, String descriptor) {
-        return declaring(owner, field, descriptor, each -> each.writes(field, descriptor));
+    TrackedClass declaringNonFinal(String owner, String field, String descriptor) {
+        return declaring(owner, field, descriptor, each -> each.declaresNonFinal(field, descriptor));
     }
 
     /** Like {@link #declaring(String, String, String)}, for any state field. */
     @Nullable
-    TrackedClass holding(String owner, String field, String descriptor) {
-        return declaring(owner, field, descriptor, each -> each.holds(field, descriptor));
+    TrackedClass declaringState(String owner, String field, String descriptor) {
+        return declaring(owner, field, descriptor, each -> each.declares(field, descriptor));
     }
 
     private @Nullable TrackedClass declaring(
             String owner, String field, String descriptor, Predicate<TrackedClass> declares) {
-        TrackedClass other = near.get(new MemberReference(owner, field, descriptor));
+        TrackedClass other = foreignFields.get(new MemberReference(owner, field, descriptor));
         if (other != null) {
             return declares.test(other) ? other : null;
         }

@@ -50,7 +50,7 @@ public final class TrackingDecisions {
 
     private final Decisions decisions = new Decisions();
     /** Describes the decisions for the weave report. */
-    private final Accounts accounts;
+    private final TrackingExplanations explanations;
     /** The package patterns of which {@link #packageRuleWarning} has already warned. */
     private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
     /** The additional decisions for durable state: saved types, helpers and workflow classes. */
@@ -131,7 +131,7 @@ public final class TrackingDecisions {
         this.scope = scope;
         LibraryClasses libraries = new LibraryClasses(index, scope);
         this.types = new OwnedTypes(index, OwnedTypes.TRACKED, libraries);
-        this.accounts = new Accounts(index, scope, decisions);
+        this.explanations = new TrackingExplanations(index, scope, decisions);
         this.saving = new Saving(index, scope, decisions, libraries);
         this.outsideAccess = new OutsideFieldAccess(index, scope, decisions);
         this.decider = new NestDecider(index, scope, decisions, types, saving, outsideAccess);
@@ -144,7 +144,7 @@ public final class TrackingDecisions {
 
     /**
      * Returns whether a class that does not mention Reknit may belong to a tracked nest, or be a helper of journaled
-     * methods. Returns quickly if nothing is tracked.
+     * methods; a helper is also scheduled for rewriting. Returns quickly if nothing is tracked.
      *
      * @param near the first place to search for the class files of supertypes
      */
@@ -156,7 +156,7 @@ public final class TrackingDecisions {
 
     /** Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, and must be woven. */
     public boolean letPass(String name) {
-        return decisions.letPass(name);
+        return decisions.leaveUntracked(name);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class TrackingDecisions {
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
         // First register the class as a possible helper, and the types that its workflows record.
         boolean unused = saving.helpers().offer(classFile);
-        saving.addRecorded(type, types);
+        saving.addWorkflowTypes(type, types);
         return decider.decide(type, classFile, plans);
     }
 
@@ -221,10 +221,11 @@ public final class TrackingDecisions {
      * Returns the problems with earlier woven classes that a durable class's state may contain.
      *
      * @param nest the class's tracked nest; null if the class itself was woven earlier
+     * @param logsEffects whether its journal holds redo records, rather than calls
      */
     public List<Failure> outdated(
             ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans, boolean logsEffects) {
-        return saving.outdated(type, classFile, nest, plans, scope, logsEffects);
+        return saving.outdated(type, classFile, nest, plans, logsEffects);
     }
 
     /**
@@ -235,8 +236,9 @@ public final class TrackingDecisions {
         if (plans.checkpointed(type, classFile).isEmpty()) {
             return List.of();
         }
-        Outdated outdated = new Outdated(index, type, /* passed= */ any -> false, types.libraries()::contains);
-        return outdated.rolledBack(plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
+        Outdated outdated = new Outdated(index, type, /* wasSkipped= */ any -> false, types.libraries()::contains);
+        return outdated.ofRolledBackClass(
+                plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
     }
 
     /**
@@ -268,7 +270,7 @@ public final class TrackingDecisions {
 
     /** Returns a warning if a class is woven as state only because of its package, once for each pattern; else null. */
     public @Nullable Problem packageRuleWarning(ClassModel type) {
-        String pattern = type.isInterface() ? null : types.libraries().assumedPattern(type);
+        String pattern = type.isInterface() ? null : types.libraries().packageRulePattern(type);
         if (pattern == null || !reportedPatterns.add(pattern)) {
             return null;
         }
@@ -286,7 +288,7 @@ public final class TrackingDecisions {
 
     /** Returns a clause that explains why a durable class was found not to be saveable. */
     public String whyNotSaved(ClassModel type) {
-        return accounts.whyNotSaved(type);
+        return explanations.whyNotSaved(type);
     }
 
     /**
@@ -297,12 +299,16 @@ public final class TrackingDecisions {
      * @param checkpointed whether it has a checkpointed method
      */
     public List<StateField> account(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
-        return accounts.of(type, nest, checkpointed);
+        return explanations.of(type, nest, checkpointed);
     }
 
-    /** Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods. */
+    /**
+     * Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods.
+     *
+     * @param isOnlyRolledBack whether the class is neither durable nor has an atomic method
+     */
     public List<ClassReport.Role> roles(ClassModel type, boolean isOwner, boolean isOnlyRolledBack) {
-        return accounts.roles(
+        return explanations.roles(
                 type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), types.libraries(), isOnlyRolledBack);
     }
 

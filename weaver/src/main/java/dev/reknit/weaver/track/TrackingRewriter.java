@@ -51,7 +51,7 @@ public final class TrackingRewriter extends ClassVisitor {
 
     private final ClassIndex index;
     private final Escapes escapes;
-    private final OpenFields unloggedFields;
+    private final OpenFields openFields;
     private final ReferenceBridges bridges;
     /** The result of a dry run. It has a {@link Scan.Found} for each method that needs barriers. */
     private final Scan scan;
@@ -89,9 +89,9 @@ public final class TrackingRewriter extends ClassVisitor {
         this.saved = nest.saved().get(type.name());
         this.index = index;
         this.escapes = new Escapes(type, nest, index);
-        this.unloggedFields = new OpenFields(type, nest, index);
+        this.openFields = new OpenFields(type, nest, index);
         this.bridges = new ReferenceBridges(type, escapes.touches());
-        this.scan = new Scan(type, nest, escapes, unloggedFields, checkpointed);
+        this.scan = new Scan(type, nest, escapes, openFields, checkpointed);
         this.plainCreations = PlainCreations.in(classFile, type, nest);
         this.collectors = new CollectorSites(plainCreations);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
@@ -107,8 +107,8 @@ public final class TrackingRewriter extends ClassVisitor {
             ClassRewriter next, ClassReader classFile, ClassModel type, TrackedNest nest, ClassIndex index) {
         TrackingRewriter tracking = new TrackingRewriter(next, classFile, type, nest, index, next::opensScopes);
         next.callLoggingBodies(tracking::loggingBody);
-        if (tracking.saved != null && tracking.saved.classes() != null) {
-            next.makeDurable(tracking.saved.classes());
+        if (tracking.saved != null && tracking.saved.allowlist() != null) {
+            next.makeDurable(tracking.saved.allowlist());
         }
         if (!nest.saved().isEmpty() && !next.logsCalls()) {
             classFile.accept(tracking.collectors, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
@@ -139,7 +139,7 @@ public final class TrackingRewriter extends ClassVisitor {
         if (saved != null) {
             addInterface(Names.SAVEABLE_FACE, allInterfaces, generic);
         }
-        if (nest.marks(name)) {
+        if (nest.hasMark(name)) {
             addInterface(Names.MARKED_FACE, allInterfaces, generic);
         }
         String all = signature == null ? null : generic.toString();
@@ -195,7 +195,7 @@ public final class TrackingRewriter extends ClassVisitor {
                     Barriers.Body.NO_LOG,
                     found.locals(),
                     /* checkpointed= */ false);
-            code = new Barriers(code, nest, escapes, unloggedFields, body);
+            code = new Barriers(code, nest, escapes, openFields, body);
         }
         return saved == null ? code : new ConstructorFields(code, saved, namedFields);
     }
@@ -223,7 +223,7 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     private Creations creations(MethodVisitor next, boolean isConstructor) {
-        return new Creations(new Clones(next, nest, type, index), type.version(), nest.java(), isConstructor);
+        return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor);
     }
 
     private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
@@ -231,7 +231,7 @@ public final class TrackingRewriter extends ClassVisitor {
         boolean letsArraysOut = found != null && found.letsArraysOut();
         // Within scopes, the method's own array writes are logged, but not those of the code that it passes arrays to.
         boolean hasUnloggedArrayWrites = code == DirtyChecks.Code.IN_SCOPES ? letsArraysOut : writesArrays;
-        return new DirtyChecks(next, unloggedFields, code, hasUnloggedArrayWrites, writesArrays);
+        return new DirtyChecks(next, openFields, code, hasUnloggedArrayWrites, writesArrays);
     }
 
     @Override
@@ -245,9 +245,9 @@ public final class TrackingRewriter extends ClassVisitor {
         if (tracked != null) {
             new Members(cv, type, tracked).write();
         }
-        if (nest.marks(type.name())) {
+        if (nest.hasMark(type.name())) {
             new MarkMembers(cv, type.name(), type.version())
-                    .write(tracked, nest.subclasses().contains(type.name()));
+                    .write(tracked, nest.inheritingMark().contains(type.name()));
         }
         if (saved != null) {
             new SavedMembers(cv, type, saved, index)
@@ -322,7 +322,7 @@ public final class TrackingRewriter extends ClassVisitor {
             int localsWithLog = found.locals() + 1;
             Barriers.Body body = new Barriers.Body(
                     type.version(), access, name, descriptor, log, localsWithLog, found.checkpointed());
-            return new ScopedBody(new Barriers(code, nest, escapes, unloggedFields, body), log);
+            return new ScopedBody(new Barriers(code, nest, escapes, openFields, body), log);
         }
     }
 }

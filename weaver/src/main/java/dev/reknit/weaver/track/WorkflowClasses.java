@@ -17,10 +17,14 @@ import java.util.stream.Stream;
 
 /**
  * Finds the classes that need the {@link WorkflowRewriter}: those with workflows or steps, the other callers of these
- * steps, and records that copy a set or map. Any record may be the payload of a message, and may be loaded before the
- * workflow, so all records that see the engine are covered. Thread-safe.
+ * steps, and records that call {@code Set.copyOf} or {@code Map.copyOf}. Thread-safe.
+ *
+ * <p>The order of such a copy differs between runs of the JVM, so a replayed workflow would not see the recorded order
+ * unless the record is rewritten. Any record may be the payload of a message, and may be loaded before the workflow, so
+ * all records that see the engine are covered.
  */
 final class WorkflowClasses {
+    /** A class of the workflow extension. Its presence shows that workflows may exist before any has been seen. */
     private static final String ENGINE = "dev/reknit/workflow/Workflows";
 
     private final ClassIndex index;
@@ -36,8 +40,9 @@ final class WorkflowClasses {
     }
 
     /**
-     * Registers the application of a class, given its workflows and steps. An application without the workflow runtime,
-     * which may only declare steps in an interface, is skipped so that weaving adds no dependency on it.
+     * Registers the application of a class, given its workflows and steps. Rewritten code calls the hooks of the
+     * durable runtime. An application without them, which may only declare steps in an interface, is skipped so that
+     * weaving adds no dependency.
      */
     void add(ClassModel type, List<MethodModel> recorded) {
         Application application = Application.of(index, type.name());
@@ -57,20 +62,32 @@ final class WorkflowClasses {
 
     /** Returns whether a class may need the rewriter. Returns quickly if there are no workflows. */
     boolean mayConcern(RawClassFile raw) {
-        RawClassFile pool = applications.isEmpty() && !(raw.mayBeRecord() && raw.hasTextBeginning("copyOf"))
-                ? null
-                : RawClassFile.of(raw.bytes()).orElse(null);
-        String name = pool == null ? null : pool.name();
-        if (pool == null || name == null) {
+        if (applications.isEmpty() && !(raw.mayBeRecord() && raw.hasTextBeginning("copyOf"))) {
             return false;
         }
-        boolean copies = copiesTable(pool);
-        return (copies
-                        || callsStep(pool)
-                        || raw.hasTextBeginning(List.of(WorkflowMethods.WORKFLOW, WorkflowMethods.STEP)))
-                && !raw.hasTextBeginning(List.of(Marks.WORKFLOW_HOOKS, Marks.COPY_OF))
-                && scope.covers(name)
-                && (isOfApplication(name) || (copies && index.find(ENGINE).isPresent()));
+        RawClassFile validClassFile = RawClassFile.of(raw.bytes()).orElse(null);
+        return validClassFile != null && needsRewriter(validClassFile);
+    }
+
+    private boolean needsRewriter(RawClassFile pool) {
+        String name = pool.name();
+        if (name == null) {
+            return false;
+        }
+        boolean isCopyingRecord = isRecordThatCopiesSetOrMap(pool);
+        boolean isRelevant = isCopyingRecord || callsStep(pool) || declaresWorkflowOrStep(pool);
+        if (!isRelevant || isAlreadyRewritten(pool) || !scope.covers(name)) {
+            return false;
+        }
+        return isOfApplication(name) || (isCopyingRecord && index.find(ENGINE).isPresent());
+    }
+
+    private static boolean declaresWorkflowOrStep(RawClassFile pool) {
+        return pool.hasTextBeginning(List.of(WorkflowMethods.WORKFLOW, WorkflowMethods.STEP));
+    }
+
+    private static boolean isAlreadyRewritten(RawClassFile pool) {
+        return pool.hasTextBeginning(List.of(Marks.WORKFLOW_HOOKS, Marks.COPY_OF));
     }
 
     private boolean isOfApplication(String name) {
@@ -82,7 +99,7 @@ final class WorkflowClasses {
         return false;
     }
 
-    private static boolean copiesTable(RawClassFile pool) {
+    private static boolean isRecordThatCopiesSetOrMap(RawClassFile pool) {
         if (WorkflowRewriter.RECORD.equals(pool.superName())) {
             for (MemberReference each : pool.interfaceMethods()) {
                 if (WorkflowRewriter.isCopy(each.owner(), each.name())) {

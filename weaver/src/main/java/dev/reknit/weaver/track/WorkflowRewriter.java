@@ -55,7 +55,8 @@ public final class WorkflowRewriter extends ClassVisitor {
      * Returns the rewritten class file; null if it needs no change.
      *
      * @param type the class before it was woven
-     * @param knownSteps the name and descriptor of steps, which may implement an abstract method that is no step
+     * @param knownSteps the name and descriptor of each known step. A call of an abstract method with the same signature
+     *     may reach that step
      * @throws ClassFileException if it cannot be read, or becomes too large
      */
     public static byte @Nullable [] rewrite(
@@ -145,7 +146,10 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     private final class CallRewriter extends MethodVisitor {
         private final int firstFreeLocal;
-        /** Whether this is a record's constructor, whose {@code copyOf} calls go to an {@link OrderedCopy}. */
+        /**
+         * Whether this is a record's constructor. Its {@code copyOf} calls go to an {@link OrderedCopy}, so that a
+         * replayed workflow iterates in the recorded order.
+         */
         private final boolean ordersCopies;
 
         private int usedLocals;

@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record JournalChoice(@Nullable String reason, boolean inferred, boolean fallback, List<Problem> hazards) {
     private static final String CHECKPOINTED = Type.getDescriptor(Checkpointed.class);
-    private static final JournalChoice EFFECTS = new JournalChoice(null, false);
+    private static final JournalChoice EFFECTS = new JournalChoice(/* reason= */ null, /* inferred= */ false);
 
     private JournalChoice(@Nullable String reason, boolean inferred) {
-        this(reason, inferred, false, List.of());
+        this(reason, inferred, /* fallback= */ false, /* hazards= */ List.of());
     }
 
     /** Returns the same choice with more hazards. */
@@ -84,9 +84,11 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     private static List<String> checkFields(Subject durable, JournalChoice choice, Problems problems) {
         if (choice.logsEffects()) {
             UnsupportedState unsupported = UnsupportedState.of(durable, stateClasses(durable));
-            unsupported.doubtful().forEach(each -> problems.warning(WeaveCode.STATE_MAY_BE_UNSAVEABLE, durable, each));
-            if (!unsupported.certain().isEmpty()) {
-                return unsupported.certain();
+            unsupported
+                    .failingOnceSet()
+                    .forEach(each -> problems.warning(WeaveCode.STATE_MAY_BE_UNSAVEABLE, durable, each));
+            if (!unsupported.alwaysFailing().isEmpty()) {
+                return unsupported.alwaysFailing();
             }
         }
         return UncapturableFields.of(durable);
@@ -198,7 +200,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         + "); give them values that can be saved, or make them @Ephemeral if they hold no data";
             }
         }
-        return UnsupportedState.of(durable, state).needsReplay();
+        return UnsupportedState.of(durable, state).reasonToKeepReplay();
     }
 
     /** Returns the classes whose fields are saved with the durable class, sorted by name. */
@@ -220,8 +222,8 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     }
 
     /**
-     * Returns whether the code of a class can write state without a write barrier, so that redo records would miss the
-     * change.
+     * Returns whether an earlier version made a class saveable ({@code STATE}) without the barriers for objects that it
+     * passes to unwoven code ({@code TOUCHES}), so that redo records would miss changes.
      */
     private static boolean lacksBarriers(ClassModel type) {
         return type.field(Marks.STATE).isPresent() && type.field(Marks.TOUCHES).isEmpty();

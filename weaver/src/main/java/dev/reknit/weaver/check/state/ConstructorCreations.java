@@ -16,13 +16,27 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the saved fields that a constructor sets directly to the result of {@code new}. */
+/**
+ * Finds the saved fields that a constructor sets directly to the result of {@code new}, and tells from that whether a
+ * field {@linkplain #isAlwaysSet always has a value}. The visitor reads one constructor, and looks for a constructor
+ * call that is followed by a {@code putfield}.
+ */
 final class ConstructorCreations extends MethodVisitor {
     private final ClassModel type;
     private final List<Creation> found;
+    /**
+     * The class of the object that was just constructed; null once a call, variable, field or null constant follows.
+     */
     private @Nullable String created;
+
+    /** The targets that a jump has named, and that are still ahead. While there is one, the code may be skipped. */
     private final Set<Label> pendingJumpTargets = new HashSet<>();
-    private boolean isAfterBranch;
+
+    /**
+     * Whether branches have joined since the last call. They do in {@code x = flag ? null : new Foo()}, where the
+     * creation is conditional. In {@code x = new Foo(flag ? 1 : 2)}, they join before the call, and it is not.
+     */
+    private boolean hasJoinedSinceCall;
 
     /** A field, and the internal name of the class of its new object; conditional if a branch may skip the creation. */
     record Creation(String field, String created, boolean isConditional) {}
@@ -35,15 +49,15 @@ final class ConstructorCreations extends MethodVisitor {
 
     /** Returns the creations of all constructors of a class. */
     static List<Creation> of(ClassModel type, ClassIndex index) {
-        return of(type, index, "");
+        return of(type, index, /* skippedConstructor= */ null);
     }
 
-    private static List<Creation> of(ClassModel type, ClassIndex index, String skipped) {
+    private static List<Creation> of(ClassModel type, ClassIndex index, @Nullable String skippedConstructor) {
         List<Creation> found = new ArrayList<>();
         CodeUses.read(
                 index,
                 type.name(),
-                method -> method.startsWith("<init>") && !method.equals(skipped)
+                method -> method.startsWith("<init>") && !method.equals(skippedConstructor)
                         ? new ConstructorCreations(type, found)
                         : null);
         return found;
@@ -51,29 +65,35 @@ final class ConstructorCreations extends MethodVisitor {
 
     /** Returns whether every object of a class has a value in a field, as far as the code of that class shows. */
     static boolean isAlwaysSet(ClassModel type, String field, ClassIndex index) {
-        byte[] classFile = index.read(type.name());
-        // A copy constructor needs an object that another constructor has created.
-        String copying = "<init>(L" + type.name() + ";)V";
-        List<MethodModel> methods = (classFile == null ? type : ClassModelReader.whole(classFile))
-                .methods().stream()
-                        .filter(each -> !copying.equals(each.name() + each.descriptor()))
-                        .toList();
+        // A copy constructor is ignored, since it needs an object that another constructor has created.
+        String copyConstructor = "<init>(L" + type.name() + ";)V";
+        List<MethodModel> methods = withMethodBodies(type, index).methods().stream()
+                .filter(each -> !copyConstructor.equals(each.name() + each.descriptor()))
+                .toList();
         long writes = methods.stream()
                 .flatMap(each -> each.writes().stream())
                 .filter(each -> each.field().equals(field))
                 .count();
-        long creations = of(type, index, copying).stream()
+        long creations = of(type, index, copyConstructor).stream()
                 .filter(each -> each.field().equals(field) && !each.isConditional())
                 .count();
+        boolean isEveryWriteACreation = creations == writes;
         if (type.field(field).filter(FieldModel::isFinal).isEmpty()) {
-            return creations == writes
-                    && creations
-                            == methods.stream()
-                                    .filter(each -> each.name().equals("<init>"))
-                                    .count();
+            // A constructor may omit a field that is not final, so require one creation for each constructor.
+            long constructors = methods.stream()
+                    .filter(each -> each.name().equals("<init>"))
+                    .count();
+            return isEveryWriteACreation && creations == constructors;
         }
+        // Every constructor assigns a final field. A factory such as ByteBuffer.allocate counts as a creation too.
         Initializer initializer = TransientInitializers.ofSaved(type, index).get(field);
-        return creations == writes || (initializer != null && initializer.endsInJdk());
+        return isEveryWriteACreation || (initializer != null && initializer.endsInJdkFactory());
+    }
+
+    /** Reads a class again, because the models of the index lack the method bodies, and so the field writes. */
+    private static ClassModel withMethodBodies(ClassModel type, ClassIndex index) {
+        byte[] classFile = index.read(type.name());
+        return classFile == null ? type : ClassModelReader.whole(classFile);
     }
 
     @Override
@@ -83,7 +103,7 @@ final class ConstructorCreations extends MethodVisitor {
 
     @Override
     public void visitLabel(Label label) {
-        isAfterBranch |= pendingJumpTargets.remove(label);
+        hasJoinedSinceCall |= pendingJumpTargets.remove(label);
     }
 
     @Override
@@ -98,7 +118,7 @@ final class ConstructorCreations extends MethodVisitor {
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         created = name.equals("<init>") ? owner : null;
-        isAfterBranch = false;
+        hasJoinedSinceCall = false;
     }
 
     @Override
@@ -112,7 +132,7 @@ final class ConstructorCreations extends MethodVisitor {
                 && created != null
                 && owner.equals(type.name())
                 && type.field(name).filter(State::has).isPresent()) {
-            found.add(new Creation(name, created, isAfterBranch || !pendingJumpTargets.isEmpty()));
+            found.add(new Creation(name, created, hasJoinedSinceCall || !pendingJumpTargets.isEmpty()));
         }
         created = null;
     }

@@ -6,7 +6,8 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * The assignment of a field from an expression without branches.
+ * The assignment of a field from an expression without branches. The weaver copies such code into generated members, so
+ * that recovery can run it for an object whose constructor does not run.
  *
  * @param code ends with the {@code putfield}, and expects the object on the stack
  */
@@ -27,7 +28,7 @@ public record Initializer(List<Instruction> code) {
                 .toList();
     }
 
-    /** Returns whether the expression derives a clock from another, which only the name of its field can save. */
+    /** Returns whether the expression derives a clock from another. Such a clock is saved by the name of its field. */
     boolean derivesClock() {
         return code.size() > 1
                 && code.get(code.size() - 2).operand() instanceof Member call
@@ -36,7 +37,7 @@ public record Initializer(List<Instruction> code) {
     }
 
     /** Returns whether the value comes from a factory of the JDK that belongs to the type of the field. */
-    boolean endsInJdk() {
+    boolean endsInJdkFactory() {
         return code.get(code.size() - 2).operand() instanceof Member call
                 && call.owner().startsWith("java/")
                 && call.descriptor().endsWith(")L" + call.owner() + ";");
@@ -80,7 +81,7 @@ public record Initializer(List<Instruction> code) {
             default -> {
                 if (!(operand instanceof Member member)) {
                     into.visitInsn(opcode);
-                } else if (opcode <= Opcodes.PUTFIELD) {
+                } else if (opcode <= Opcodes.PUTFIELD) { // The opcodes of field accesses precede those of calls.
                     into.visitFieldInsn(opcode, member.owner(), member.name(), member.descriptor());
                 } else {
                     into.visitMethodInsn(

@@ -20,11 +20,21 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Finds the field initializers in one constructor, for {@link TransientInitializers}.
+ * Finds the field initializers in one constructor, for {@link TransientInitializers}. Recovery creates the parts of a
+ * state without their constructors, so the weaver copies initializers to places where recovery can run them. The rules
+ * depend on the kind of field:
+ *
+ * <ul>
+ *   <li>The initializer of a <i>transient</i> field runs for each recovered object, in a generated constructor. It may
+ *       use only constants and {@link #PURE} classes, but may read other fields, as {@code lock.newCondition()} does.
+ *   <li>The initializer of a <i>saved</i> field runs only if the stored data cannot supply the value, as for an added
+ *       field. It may run any code, but must not use {@code this}, because it is copied into a static method.
+ * </ul>
  *
  * <p>An {@code aload_0} begins a <i>candidate</i>, which collects the following instructions in {@code code}. A
  * {@code putfield} that consumes that {@code this} completes the candidate. A label, a branch, or an instruction that
- * is not allowed in an initializer abandons it.
+ * is not allowed in an initializer abandons it. For {@code ready = lock.newCondition()}, the depth is 0 after the first
+ * {@code aload_0}, and 1 after the second, after the {@code getfield} and after the call.
  */
 final class InitializerScan extends MethodVisitor {
     /** Classes that read no clock, start no thread and open nothing. */
@@ -41,18 +51,23 @@ final class InitializerScan extends MethodVisitor {
     /** The value of {@link #depth} outside a candidate. */
     private static final int NO_CANDIDATE = -1;
 
+    /** The operand of an {@link Instruction} that has none. */
+    private static final int NO_OPERAND = 0;
+
     private final ClassModel type;
     private final ClassIndex index;
 
-    /** Whether the fields are saved ones, whose initializers may run any code but must not use the object. */
-    private final boolean ofSaved;
+    /** Whether the rules for saved fields apply, rather than those for transient fields. */
+    private final boolean forSavedFields;
 
     private final Findings findings;
 
     /** The initializers that this constructor runs, by field. */
     private final Map<String, Initializer> assigned = new LinkedHashMap<>();
-    /** The fields that this constructor accesses outside an initializer; for saved fields, only writes count. */
-    private final Set<String> overwritten = new HashSet<>();
+    /**
+     * The fields that this constructor writes outside an initializer; for transient fields, also those that it reads.
+     */
+    private final Set<String> usedOtherwise = new HashSet<>();
 
     private final List<Instruction> code = new ArrayList<>();
     private final Set<Label> jumpTargets = new HashSet<>();
@@ -61,7 +76,7 @@ final class InitializerScan extends MethodVisitor {
     /** The number of stack slots above the object whose field the candidate assigns. */
     private int depth = NO_CANDIDATE;
 
-    /** Whether the last instruction loaded {@code this} inside a candidate initializer. */
+    /** Whether the last instruction loaded {@code this} again inside a candidate. Only a field read may follow. */
     private boolean isThisOnTop;
 
     /** Whether a {@code return} has been seen, which makes all later code conditional. */
@@ -76,30 +91,34 @@ final class InitializerScan extends MethodVisitor {
         /** The initializers by field, for each constructor that does not call {@code this(…)}. */
         final List<Map<String, Initializer>> constructors = new ArrayList<>();
 
-        /** The fields whose initializers must not run again, because code uses the field in another way too. */
+        /** The fields whose initializers must not run on their own, because some code also uses the field otherwise. */
         final Set<String> excluded = new HashSet<>();
 
-        /** The fields that at least one constructor assigns only once. */
-        final Set<String> assignedOnce = new HashSet<>();
+        /**
+         * The fields that at least one constructor initializes and does not use otherwise. Such a field may still be
+         * {@link #excluded} because of another constructor.
+         */
+        final Set<String> keptBySomeConstructor = new HashSet<>();
     }
 
-    InitializerScan(ClassModel type, ClassIndex index, boolean ofSaved, Findings findings) {
+    InitializerScan(ClassModel type, ClassIndex index, boolean forSavedFields, Findings findings) {
         super(OpenedClassReader.ASM_API);
         this.type = type;
         this.index = index;
-        this.ofSaved = ofSaved;
+        this.forSavedFields = forSavedFields;
         this.findings = findings;
     }
 
     @Override
     public void visitVarInsn(int opcode, int local) {
-        if (opcode != Opcodes.ALOAD || local != 0) {
+        boolean loadsThis = opcode == Opcodes.ALOAD && local == 0;
+        if (!loadsThis || isThisOnTop) {
             abandonCandidate();
         } else if (depth == NO_CANDIDATE) {
             depth = 0; // A candidate begins.
         } else {
-            append(opcode, local, 0, 1);
-            isThisOnTop = depth > 0;
+            append(opcode, local, /* popped= */ 0, /* pushed= */ 1);
+            isThisOnTop = true;
         }
     }
 
@@ -109,19 +128,19 @@ final class InitializerScan extends MethodVisitor {
         int size = Type.getType(descriptor).getSize();
         boolean own = owner.equals(type.name());
         if (opcode == Opcodes.GETSTATIC && (isAllowed(owner) || isEnumConstant(field))) {
-            append(opcode, field, 0, size);
-        } else if (own && opcode == Opcodes.GETFIELD && isThisOnTop && !ofSaved) {
+            append(opcode, field, /* popped= */ 0, /* pushed= */ size);
+        } else if (own && opcode == Opcodes.GETFIELD && isThisOnTop && !forSavedFields) {
             // The initializer reads another field, which is the only use of "this" that it may make.
             isThisOnTop = false;
-            append(opcode, field, 1, size);
+            append(opcode, field, /* popped= */ 1, /* pushed= */ size);
         } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstUnconditionalWrite(name)) {
             // Only the value is above the candidate's "this", so this write completes the initializer.
             code.add(new Instruction(opcode, field));
             assigned.put(name, new Initializer(List.copyOf(code)));
             reset();
         } else {
-            if (own && (!ofSaved || opcode == Opcodes.PUTFIELD)) {
-                overwritten.add(name);
+            if (own && (!forSavedFields || opcode == Opcodes.PUTFIELD)) {
+                usedOtherwise.add(name);
                 findings.excluded.add(name);
             }
             abandonCandidate();
@@ -139,7 +158,7 @@ final class InitializerScan extends MethodVisitor {
 
     /** Returns whether an initializer may use the methods and static fields of a class. */
     private boolean isAllowed(String owner) {
-        return ofSaved || PURE.matcher(owner).matches();
+        return forSavedFields || PURE.matcher(owner).matches();
     }
 
     private boolean isEnumConstant(Member field) {
@@ -153,7 +172,7 @@ final class InitializerScan extends MethodVisitor {
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         if (name.equals("<init>") && unconstructed > 0) {
             unconstructed--;
-        } else if (name.equals("<init>")) {
+        } else if (name.equals("<init>")) { // This is the call of this(...) or super(...).
             delegates = owner.equals(type.name());
         }
         if (isAllowed(owner)) {
@@ -172,9 +191,9 @@ final class InitializerScan extends MethodVisitor {
     public void visitInsn(int opcode) {
         mayHaveReturned |= opcode == Opcodes.RETURN;
         if (opcode == Opcodes.DUP) {
-            append(opcode, 0, 1, 2);
-        } else if (isConstantOrArrayAccess(opcode) || (ofSaved && isArithmeticOrConversion(opcode))) {
-            append(opcode, 0, StackEffects.taken(opcode), StackEffects.left(opcode));
+            append(opcode, NO_OPERAND, /* popped= */ 1, /* pushed= */ 2);
+        } else if (isConstantOrArrayAccess(opcode) || (forSavedFields && isArithmeticOrConversion(opcode))) {
+            append(opcode, NO_OPERAND, StackEffects.taken(opcode), StackEffects.left(opcode));
         } else {
             abandonCandidate();
         }
@@ -190,12 +209,14 @@ final class InitializerScan extends MethodVisitor {
 
     @Override
     public void visitIntInsn(int opcode, int operand) {
-        append(opcode, operand, opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
+        int popped = opcode == Opcodes.NEWARRAY ? 1 : 0;
+        append(opcode, operand, popped, /* pushed= */ 1);
     }
 
     @Override
     public void visitLdcInsn(Object value) {
-        append(Opcodes.LDC, value, 0, value instanceof Long || value instanceof Double ? 2 : 1);
+        int pushed = value instanceof Long || value instanceof Double ? 2 : 1;
+        append(Opcodes.LDC, value, /* popped= */ 0, pushed);
     }
 
     @Override
@@ -204,7 +225,8 @@ final class InitializerScan extends MethodVisitor {
         if (opcode == Opcodes.INSTANCEOF) {
             abandonCandidate();
         } else {
-            append(opcode, name, opcode == Opcodes.NEW ? 0 : 1, 1);
+            int popped = opcode == Opcodes.NEW ? 0 : 1;
+            append(opcode, name, popped, /* pushed= */ 1);
         }
     }
 
@@ -215,7 +237,7 @@ final class InitializerScan extends MethodVisitor {
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        if (ofSaved) {
+        if (forSavedFields) {
             append(
                     Opcodes.INVOKEDYNAMIC,
                     new Initializer.CallSite(name, descriptor, bootstrap, List.of(arguments)),
@@ -258,8 +280,8 @@ final class InitializerScan extends MethodVisitor {
         if (!delegates) {
             findings.constructors.add(assigned);
             for (String each : assigned.keySet()) {
-                if (!overwritten.contains(each)) {
-                    findings.assignedOnce.add(each);
+                if (!usedOtherwise.contains(each)) {
+                    findings.keptBySomeConstructor.add(each);
                 }
             }
         }
@@ -267,16 +289,13 @@ final class InitializerScan extends MethodVisitor {
 
     // ---- the candidate
 
-    /**
-     * Appends an instruction that pops {@code popped} and pushes {@code pushed} slots to the candidate.
-     */
+    /** Appends an instruction that pops and pushes the given numbers of slots to the candidate, if there is one. */
     private void append(int opcode, Object operand, int popped, int pushed) {
-        code.add(new Instruction(opcode, operand));
-        // The instruction must not consume the object whose field is assigned, and there must be a candidate. An
-        // initializer may use "this" only to read a field, which visitFieldInsn handles.
-        if (depth < popped || isThisOnTop) {
+        // Only the completing putfield may consume the candidate's object, and only a getfield another "this".
+        if (depth == NO_CANDIDATE || popped > depth || isThisOnTop) {
             abandonCandidate();
         } else {
+            code.add(new Instruction(opcode, operand));
             depth += pushed - popped;
         }
     }

@@ -44,8 +44,8 @@ final class JdkTypes {
         return !replayed(field).isEmpty();
     }
 
-    /** Returns whether the type of a field still selects replay. */
-    static boolean selectsReplay(FieldModel field) {
+    /** Returns whether a field has one of the {@link #ONCE_REPLAYED} types, and that type still lacks a serializer. */
+    static boolean isRestoredOnlyByReplay(FieldModel field) {
         return replayed(field).stream().anyMatch(each -> lacksSerializer(each.group(1)));
     }
 

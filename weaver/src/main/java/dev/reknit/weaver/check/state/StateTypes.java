@@ -33,7 +33,7 @@ public record StateTypes(Set<String> declared, Set<String> inherited, Set<String
         walk.object(type);
         arguments.forEach(each -> walk.arguments(each, ""));
         walk.obstacles();
-        return new StateTypes(walk.declared(), walk.inherited(), walk.enums(), walk.exposed());
+        return walk.stateTypes();
     }
 
     /** Returns the types that are reachable from the parameters and results of the given methods. */
@@ -46,6 +46,6 @@ public record StateTypes(Set<String> declared, Set<String> inherited, Set<String
             }
         }
         walk.obstacles();
-        return new StateTypes(walk.declared(), walk.inherited(), walk.enums(), walk.exposed());
+        return walk.stateTypes();
     }
 }

@@ -1,6 +1,5 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
@@ -18,9 +17,7 @@ import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +27,16 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the declared types of fields for state that cannot be captured or saved, and collects the types that it
- * meets. State is <i>captured</i> when it is copied for a rollback, <i>saved</i> when it is written to a store, and
- * <i>recorded</i> when a workflow stores it as a value. {@link TypeVerdicts} judges each single class.
+ * Searches the declared types of fields for state that cannot be rolled back or stored, and collects the types that it
+ * meets. {@link TypeVerdicts} judges each single class, and {@link ObstacleReport} words the findings.
  *
  * <p>The search is breadth-first, so that the shortest path to a class is reported. Each <i>use</i>, a class with its
  * type arguments, is inspected once, so cycles end, and the number of uses is bounded. An actual value may be less
  * capturable than its field's type; that is detected at run time.
+ *
+ * <p>A type is <i>hidden</i> if the search reaches it through the internals of a library class, which may save its
+ * objects through its serialized form rather than through its fields. A hidden type is collected, since it might be
+ * part of the state, but is never reported as an obstacle.
  *
  * <p>{@link #captured} or {@link #saved} creates a search, {@link #object} and {@link #arguments} add its roots, and
  * {@link #obstacles} runs it. Only then are the other results valid.
@@ -46,34 +46,32 @@ public final class StateWalk {
 
     private final Types types;
     private final TypeVerdicts verdicts;
-    /** Whether the state must also be written to a store, and not only be rolled back. */
-    private final boolean saved;
-    /** Whether the roots are values that a workflow records. Implies {@link #saved}. */
-    private final boolean recorded;
+    private final Goal goal;
+    private final ObstacleReport report;
 
     private final Queue<Step> pending = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
-    /**
-     * The uses that were inspected in {@linkplain Step#hidden hidden} steps. They are inspected again if another step
-     * reaches them.
-     */
+    /** The uses that were inspected as hidden. They are inspected again if the search also reaches them openly. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
 
-    /** The declared type and remedy of each obstacle, so that each such pair is reported once. */
-    private final Set<String> reported = new HashSet<>();
-    // The results; see their getters.
-    private final List<Obstacle> obstacles = new ArrayList<>();
+    // The components of stateTypes().
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
-    private final Map<String, String> unsupported = new LinkedHashMap<>();
-    /** The first step that has led to each library class. */
-    private final Map<String, Step> libraries = new LinkedHashMap<>();
-
-    private final Set<String> exposed = new LinkedHashSet<>();
     private final Set<String> enums = new LinkedHashSet<>();
+    private final Set<String> exposed = new LinkedHashSet<>();
 
-    /** The application of the walked object; null if only arguments are walked. */
+    /** The application of the root object, as opposed to its libraries. Set by {@link #object}; otherwise null. */
     private @Nullable Application application;
+
+    /** What must be possible with the state. Each goal includes those before it. */
+    private enum Goal {
+        /** Copying it for a rollback. */
+        CAPTURE,
+        /** Writing it to a store. */
+        SAVE,
+        /** Storing it as an argument or result of a workflow or step. */
+        RECORD
+    }
 
     /**
      * State that cannot be captured or saved, described in a sentence.
@@ -95,57 +93,58 @@ public final class StateWalk {
      * A type that is still to be inspected.
      *
      * @param path the fields and elements that lead from a root to the type, as shown in messages
-     * @param type the declared type, or one of its supertypes
-     * @param declared the type as declared
-     * @param remedy the fix to suggest if the type cannot be captured; begins with "; "
-     * @param isSupertype whether {@code type} is a supertype of the declared type
-     * @param hidden whether the type is internal to a library, and so might not be part of the state; such a type is
-     *     never reported as an obstacle
+     * @param type the type that a field, element or argument declares, or one of its supertypes
+     * @param displayName the declared type, as shown in messages
+     * @param remedy the fix to suggest for an obstacle, which names the field or parameter to change
+     * @param isSupertype whether {@code type} is only a supertype of the declared type
      */
-    private record Step(
-            String path, TypeUse type, String declared, String remedy, boolean isSupertype, boolean hidden) {
-        Step(String path, TypeUse type, String declared, String remedy) {
-            this(path, type, declared, remedy, false, false);
+    record Step(String path, TypeUse type, String displayName, String remedy, boolean isSupertype, boolean hidden) {
+        Step(String path, TypeUse type, String displayName, String remedy) {
+            this(path, type, displayName, remedy, /* isSupertype= */ false, /* hidden= */ false);
         }
 
         /** Returns the step for an element or a type argument of this type. */
         Step inside(String path, TypeUse type) {
-            return new Step(path, type, type.display(), remedy, false, hidden);
+            return new Step(path, type, type.display(), remedy, /* isSupertype= */ false, hidden);
         }
 
         /** Returns the step for a supertype of this type. */
         Step as(TypeUse supertype) {
-            return new Step(path, supertype, declared, remedy, true, hidden);
+            return new Step(path, supertype, displayName, remedy, /* isSupertype= */ true, hidden);
         }
 
         Step hiddenIf(boolean more) {
-            return new Step(path, type, declared, remedy, isSupertype, hidden || more);
+            return new Step(path, type, displayName, remedy, isSupertype, hidden || more);
         }
     }
 
     /** Creates a search for state that cannot be captured. */
     static StateWalk captured(Types types) {
-        return new StateWalk(types, /* saved= */ false, /* recorded= */ false);
+        return new StateWalk(types, Goal.CAPTURE);
     }
 
     /** Creates a search for state that cannot be captured, or cannot be written to a store. */
     static StateWalk saved(Types types) {
-        return new StateWalk(types, /* saved= */ true, /* recorded= */ false);
+        return new StateWalk(types, Goal.SAVE);
     }
 
     /** Returns the reasons why a workflow cannot record values of a type. */
     public static List<Obstacle> recorded(Types types, String path, TypeUse value) {
-        StateWalk walk = new StateWalk(types, /* saved= */ true, /* recorded= */ true);
+        StateWalk walk = new StateWalk(types, Goal.RECORD);
         walk.pending.add(
-                new Step(path, value.bind(Map.of()), value.display(), "; use data, such as an id, a record or a list"));
+                new Step(path, value.bind(Map.of()), value.display(), "use data, such as an id, a record or a list"));
         return walk.obstacles().stream().filter(Obstacle::certain).toList();
     }
 
-    private StateWalk(Types types, boolean saved, boolean recorded) {
+    private StateWalk(Types types, Goal goal) {
         this.types = types;
         this.verdicts = new TypeVerdicts(types);
-        this.saved = saved;
-        this.recorded = recorded;
+        this.goal = goal;
+        this.report = new ObstacleReport(isStored());
+    }
+
+    private boolean isStored() {
+        return goal != Goal.CAPTURE;
     }
 
     /** Adds an instance of a class as a root of the search. */
@@ -153,7 +152,7 @@ public final class StateWalk {
         application = Application.of(types.index(), type.name());
         String name = simpleName(type);
         TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
-        String remedy = "; move the state into a class of its own";
+        String remedy = "move the state into a class of its own";
         inspectClass(new Step(name, use, type.binaryName(), remedy), use, type);
     }
 
@@ -166,62 +165,33 @@ public final class StateWalk {
         List<TypeUse> parameters = Signatures.parameters(method);
         for (int i = 0; i < parameters.size(); i++) {
             TypeUse type = parameters.get(i).bind(Map.of());
-            if (saved && type instanceof TypeUse.Named named && Lambdas.isTask(named.name())) {
+            if (isStored() && type instanceof TypeUse.Named named && Lambdas.isTask(named.name())) {
                 continue; // The check of @Journaled rejects this parameter.
             }
-            String remedy = "; change parameter " + (i + 1) + orElse;
+            String remedy = "change parameter " + (i + 1) + orElse;
             pending.add(new Step("argument " + (i + 1), type, type.display(), remedy));
         }
     }
-
-    // ---- results
-
-    /** Returns the application's classes and interfaces that are declared types of fields, elements and arguments. */
-    Set<String> declared() {
-        return declared;
-    }
-
-    /** Returns the superclasses of the declared types. */
-    Set<String> inherited() {
-        return inherited;
-    }
-
-    /** Returns the application's enums that are declared types of fields, elements and arguments. */
-    Set<String> enums() {
-        return enums;
-    }
-
-    /** Returns the declared types and their superclasses that are not internal to the serialized form of a library. */
-    Set<String> exposed() {
-        return exposed;
-    }
-
-    /** Returns the messages about JDK types that can be rolled back but not saved, by their paths. */
-    Map<String, String> unsupported() {
-        return unsupported;
-    }
-
-    /**
-     * Describes a problem with a field of a class. The user cannot change a library's class, so its problem is reported
-     * for the application's field that leads to it.
-     */
-    String inField(ClassModel type, String field, String problem, String remedy) {
-        Step step = libraries.get(type.name());
-        return step == null
-                ? type.simpleName() + "." + field + " " + problem + "; " + remedy
-                : step.path() + " is a " + step.declared() + ", whose field " + field + " " + problem
-                        + remediesKeepingData(step, Remedies.UNCAPTURABLE);
-    }
-
-    // ---- the search
 
     /** Runs the search, and returns the obstacles. */
     List<Obstacle> obstacles() {
         for (Step step = pending.poll(); step != null; step = pending.poll()) {
             visit(step);
         }
-        return obstacles;
+        return report.obstacles();
     }
+
+    /** Returns the classes that the search has met. The weaver tracks them, and allows recovery to instantiate them. */
+    StateTypes stateTypes() {
+        return new StateTypes(declared, inherited, enums, exposed);
+    }
+
+    /** Returns all findings of the search, including those that are not obstacles. */
+    ObstacleReport report() {
+        return report;
+    }
+
+    // ---- judging one type
 
     private void visit(Step step) {
         if (step.type() instanceof TypeUse.Array array) {
@@ -234,43 +204,48 @@ public final class StateWalk {
     /** Applies the rules for stored state, if the state is stored, and then those for capture. */
     private void visitClass(Step step, TypeUse.Named use) {
         String name = use.name();
-        if (recorded && verdicts.hasCodec(name)) {
-            return;
-        }
-        String whyNotStored = whyNotStored(step, name);
-        if (whyNotStored != null) {
-            refuse(step, whyNotStored);
-            return;
-        }
-        if (saved && Lambdas.mayBe(name)) {
-            if (!step.isSupertype()) {
-                warnOfLambda(step);
-            }
+        if (isStored() && settleByStorageRules(step, name)) {
             return;
         }
         Verdict verdict = verdicts.ofCapture(name);
-        if (saved && !recorded && verdict.kind() != Kind.REFUSED) {
-            noteIfWithoutSerializer(step, name);
+        // For Goal.RECORD, a missing serializer is an obstacle, which the storage rules have already found.
+        if (goal == Goal.SAVE && verdict.kind() != Kind.REFUSED) {
+            report.noteIfWithoutSerializer(step, name);
         }
         switch (verdict.kind()) {
             case SHARED -> {} // Kept by reference, so its contents do not matter.
-            case REFUSED -> refuse(step, verdict.reason());
+            case REFUSED -> report.refuse(step, verdict.reason());
             case CAPTURED -> enqueueTypeArguments(step, use);
             case UNKNOWN -> inspectClassWithoutRule(step, use);
         }
     }
 
-    /** Returns why a class cannot be recorded or saved, whichever this search asks; null if no reason is known. */
-    private @Nullable String whyNotStored(Step step, String name) {
-        if (!recorded) {
-            return saved ? verdicts.whyNotSaved(name) : null;
+    /** Reports a class that cannot be stored. Returns true if the class needs no further inspection. */
+    private boolean settleByStorageRules(Step step, String name) {
+        if (goal == Goal.RECORD && verdicts.hasCodec(name)) {
+            return true; // The codec records the whole value, so its fields do not matter.
         }
-        // While no class has been inspected, the step is the recorded value itself or an element of it.
-        if (!step.isSupertype() && Lambdas.isTask(name) && seen.isEmpty()) {
-            return "which is code";
+        String reason = goal == Goal.RECORD ? whyNotRecorded(step, name) : verdicts.whyNotSaved(name);
+        if (reason != null) {
+            report.refuse(step, reason);
+            return true;
         }
-        return verdicts.whyNotRecorded(name, step.isSupertype());
+        boolean isFunctionalInterface = Lambdas.mayBe(name);
+        if (isFunctionalInterface && !step.isSupertype()) { // A class that implements the interface is no lambda.
+            report.warnOfLambda(step);
+        }
+        return isFunctionalInterface;
     }
+
+    private @Nullable String whyNotRecorded(Step step, String name) {
+        // The search reaches a field only after it has inspected a class.
+        boolean isValueOrItsElement = !step.isSupertype() && seen.isEmpty();
+        return isValueOrItsElement && Lambdas.isTask(name)
+                ? "which is code"
+                : verdicts.whyNotRecorded(name, step.isSupertype());
+    }
+
+    // ---- following type arguments, supertypes and fields
 
     /** Searches a type on which {@link CapturableTypes} has no verdict, through its type arguments and fields. */
     private void inspectClassWithoutRule(Step step, TypeUse.Named use) {
@@ -284,12 +259,14 @@ public final class StateWalk {
         if (type == null) {
             return;
         }
-        if (!step.isSupertype() && isNotWovenWithApplication(type)) {
-            // The fields of a library's container class may not reveal the type of its elements.
+        boolean isDeclaredType = !step.isSupertype();
+        if (isDeclaredType && staysUnwoven(type)) {
+            // The fields of a library's class may not reveal what it holds, as in ImmutableList<Order>. Its type
+            // arguments certainly are state only if it is a collection or map.
             enqueueTypeArguments(step.hiddenIf(!verdicts.isContainer(use.name())), use);
         }
         if (type.isInterface()) {
-            if (!step.isSupertype()) {
+            if (isDeclaredType) { // An interface that is only implemented does not admit further classes to the state.
                 declared.add(use.name());
                 expose(step, type);
             }
@@ -321,25 +298,12 @@ public final class StateWalk {
             }
             pending.add(step.as(supertype.bind(variables)).hiddenIf(isCoveredByForm(supertype.name(), type)));
         }
-        if (saved && TypeVerdicts.extendsPlatformState(type)) {
-            refuseSubclassOfPlatform(step, type);
+        if (isStored() && TypeVerdicts.extendsPlatformState(type)) {
+            report.refuseSubclassOfPlatform(step, type, /* isRecorded= */ goal == Goal.RECORD);
         }
         (step.isSupertype() ? inherited : declared).add(use.name());
         expose(step, type);
-        boolean areFieldsHidden = isSavedByForm(type) || step.hidden();
-        boolean isLibrary = application != null && !application.has(type.name());
-        if (isLibrary) {
-            libraries.putIfAbsent(use.name(), step);
-        }
-        for (FieldModel field : type.fields()) {
-            if (State.has(field) && !isFinalComparator(field)) {
-                TypeUse of = Signatures.of(field).bind(variables);
-                // The fields of a library's class keep the remedy for the application's field that leads to them.
-                String remedy = recorded || isLibrary ? step.remedy() : remedyForField(type, field);
-                Step next = new Step(step.path() + "." + field.name(), of, of.display(), remedy);
-                pending.add(next.hiddenIf(areFieldsHidden));
-            }
-        }
+        enqueueFields(step, use, type, variables);
     }
 
     /**
@@ -352,99 +316,40 @@ public final class StateWalk {
         return step.hidden() ? seenHidden.add(use) : seen.add(use);
     }
 
-    /** Such a field is no obstacle, because a lambda that the constructor sets is saved by the name of the field. */
-    private static boolean isFinalComparator(FieldModel field) {
-        return field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;");
-    }
-
     private void expose(Step step, ClassModel type) {
         if (!step.hidden()) {
             exposed.add(type.name());
         }
     }
 
-    /** Whether the state that a class inherits from a supertype is saved by a library's serialized form. */
-    private boolean isCoveredByForm(String supertype, ClassModel type) {
-        return !TypeVerdicts.isPlatform(supertype) && isSavedByForm(type) && !verdicts.inheritsPlatformState(supertype);
-    }
-
-    private boolean isNotWovenWithApplication(ClassModel type) {
-        return !type.name().startsWith("dev/reknit/") && (application == null || !application.weaves(type));
-    }
-
-    /** Whether the runtime saves a class through the serialized form of a library, whatever its fields are. */
-    private boolean isSavedByForm(ClassModel type) {
-        return saved
-                && types.index().withSuperclasses(type).stream()
-                        .anyMatch(each -> !Application.isWovenAsState(each)
-                                && SerialForms.isDefined(each, types.index())
-                                && isNotWovenWithApplication(each));
-    }
-
-    // ---- obstacles and their remedies
-
-    /** Records an obstacle, unless the same field was already reported on a shorter path. */
-    private void refuse(Step step, String reason) {
-        refuse(step, reason, step.remedy());
-    }
-
-    private void refuse(Step step, String reason, String remedy) {
-        if (markReported(step)) {
-            obstacles.add(new Obstacle(
-                    step.path() + " is a " + step.declared() + ", " + reason + ", so it cannot be "
-                            + (saved ? "saved" : "captured") + remedy,
-                    /* certain= */ true));
+    private void enqueueFields(Step step, TypeUse.Named use, ClassModel type, Map<String, TypeUse> variables) {
+        boolean areFieldsHidden = isSavedByForm(type) || step.hidden();
+        // The user cannot edit the fields of a library's class, so they keep the remedy of the step that leads to them.
+        // So do the fields of a recorded value, whose remedy is to record something else.
+        boolean isUneditable = application != null && !application.has(type.name());
+        if (isUneditable) {
+            report.addLibraryClass(use.name(), step);
+        }
+        for (FieldModel field : type.fields()) {
+            if (State.has(field) && !isFinalComparator(field)) {
+                TypeUse of = Signatures.of(field).bind(variables);
+                String remedy = goal == Goal.RECORD || isUneditable ? step.remedy() : remedyForField(type, field);
+                Step next = new Step(step.path() + "." + field.name(), of, of.display(), remedy);
+                pending.add(next.hiddenIf(areFieldsHidden));
+            }
         }
     }
 
-    private void warnOfLambda(Step step) {
-        if (markReported(step)) {
-            obstacles.add(new Obstacle(
-                    step.path() + " is a " + step.declared()
-                            + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
-                            + step.remedy().substring("; ".length()),
-                    /* certain= */ false));
-        }
-    }
-
-    /** Records that a step is reported. Returns false if it is hidden, or the same field was reported before. */
-    private boolean markReported(Step step) {
-        return !step.hidden() && reported.add(step.declared() + step.remedy());
-    }
-
-    private void refuseSubclassOfPlatform(Step step, ClassModel type) {
-        String base = Display.dotted(String.valueOf(type.superName()));
-        String remedy = recorded
-                ? step.remedy()
-                : remediesKeepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data");
-        refuse(step, "which extends " + base + " and inherits its state", remedy);
-    }
-
-    /** Adds a JDK type to {@link #unsupported} if it cannot be saved. */
-    private void noteIfWithoutSerializer(Step step, String name) {
-        if (!step.hidden() && !step.isSupertype() && TypeVerdicts.isPlatform(name) && JdkTypes.isUnsupported(name)) {
-            unsupported.put(
-                    step.path(),
-                    step.path() + " is a " + step.declared() + ", which has no serializer, so it cannot be saved"
-                            + remediesKeepingData(step, remedyForUnsupported(name)));
-        }
-    }
-
-    /** A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured. */
-    private static String remedyForUnsupported(String name) {
-        return JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
+    /** Such a field is no obstacle, because a lambda that the constructor sets is saved by the name of the field. */
+    private static boolean isFinalComparator(FieldModel field) {
+        return field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;");
     }
 
     private String remedyForField(ClassModel type, FieldModel field) {
         // A record is saved with all its components, whatever their annotations are.
-        return saved && (type.access() & Opcodes.ACC_RECORD) != 0
-                ? "; remove " + field.name() + " from the record " + simpleName(type)
-                : "; make " + simpleName(type) + "." + field.name() + " @Ephemeral";
-    }
-
-    /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */
-    private static String remediesKeepingData(Step step, String remedy) {
-        return "; " + remedy + ", " + step.remedy().substring("; ".length());
+        return isStored() && (type.access() & Opcodes.ACC_RECORD) != 0
+                ? "remove " + field.name() + " from the record " + simpleName(type)
+                : "make " + simpleName(type) + "." + field.name() + " @Ephemeral";
     }
 
     /** The name without package and enclosing classes. */
@@ -454,5 +359,32 @@ public final class StateWalk {
         return nested < name.length() && Character.isJavaIdentifierStart(name.charAt(nested))
                 ? name.substring(nested)
                 : name;
+    }
+
+    // ---- the internals of libraries
+
+    /**
+     * Returns whether a supertype is hidden behind the serialized form of a class. A JDK type is never hidden in this
+     * way, nor is a class that inherits state from the JDK, so that such state is still reported as an obstacle.
+     */
+    private boolean isCoveredByForm(String supertype, ClassModel type) {
+        return !TypeVerdicts.isPlatform(supertype) && isSavedByForm(type) && !verdicts.inheritsPlatformState(supertype);
+    }
+
+    /**
+     * Returns whether the runtime saves a class through the serialized form that it or a superclass defines, for
+     * example by {@code writeObject}. The runtime uses only the forms of unwoven classes.
+     */
+    private boolean isSavedByForm(ClassModel type) {
+        return isStored()
+                && types.index().withSuperclasses(type).stream()
+                        .anyMatch(each -> !Application.isWovenAsState(each)
+                                && SerialForms.isDefined(each, types.index())
+                                && staysUnwoven(each));
+    }
+
+    /** Returns whether a class other than Reknit's own is not known to be woven together with the root object. */
+    private boolean staysUnwoven(ClassModel type) {
+        return !type.name().startsWith("dev/reknit/") && (application == null || !application.weaves(type));
     }
 }

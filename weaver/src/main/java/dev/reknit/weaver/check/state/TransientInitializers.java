@@ -60,18 +60,20 @@ public final class TransientInitializers {
     }
 
     /**
-     * As {@link #ofSaved(ClassModel, ClassIndex)}.
+     * The initializers of saved fields, by field.
      *
-     * @param defaults receives those initializers, and also the ones whose value some constructors overwrite, but
-     *     not all
+     * @param definite those whose value every constructor leaves in the field, as {@link #ofSaved} returns them
+     * @param defaults the definite ones, and also those whose value some constructors overwrite, but not all
      */
-    public static Map<String, Initializer> ofSaved(
-            ClassModel type, ClassIndex index, Map<String, Initializer> defaults) {
+    public record SavedInitializers(Map<String, Initializer> definite, Map<String, Initializer> defaults) {}
+
+    /** Like {@link #ofSaved}, but also finds the initializers that only give a default value. */
+    public static SavedInitializers ofSavedWithDefaults(ClassModel type, ClassIndex index) {
         TransientInitializers search = new TransientInitializers(type, index, /* ofSaved= */ true);
-        Map<String, Initializer> found = search.find();
-        search.findings.excluded.removeAll(search.findings.assignedOnce);
-        defaults.putAll(search.commonInitializers());
-        return found;
+        Map<String, Initializer> definite = search.find();
+        // Admit the fields that were excluded although one constructor keeps their initial value.
+        search.findings.excluded.removeAll(search.findings.keptBySomeConstructor);
+        return new SavedInitializers(definite, search.commonInitializers());
     }
 
     private Map<String, Initializer> find() {

@@ -17,6 +17,10 @@ import net.bytebuddy.utility.OpenedClassReader;
 /**
  * Finds state that can be rolled back in memory, but cannot be written to a store. An object with such state gets no
  * checkpoint, and is recovered only by replaying all its calls.
+ *
+ * <p>The visitor reads one constructor, and finds the fields that it sets to a lambda, as in {@code task = () -> run()}
+ * or {@code orders = new TreeSet<>(lambda)}. The code of a lambda cannot be saved. For a comparator, however, a woven
+ * class saves the name of the field instead, provided that recovery can <i>recreate</i> the field's value.
  */
 public final class UnsaveableState extends MethodVisitor {
 
@@ -25,15 +29,16 @@ public final class UnsaveableState extends MethodVisitor {
             Pattern.compile("java/util/(Tree...|PriorityQueue|concurrent/ConcurrentSkipList...)");
 
     private final ClassModel type;
+    /** Tests, by name, whether recovery can recreate the value of a field. */
+    private final Predicate<String> isRecreated;
+
     private final Set<String> found;
 
     /** Whether the expression read so far yields a lambda, or an object that holds a lambda. */
-    private boolean unsaveable;
+    private boolean holdsLambda;
 
+    /** Whether that lambda is a comparator, or was passed to a method of {@code Comparator}. */
     private boolean isComparator;
-
-    /** Whether recovery can obtain the comparator of a field again. */
-    private final Predicate<String> isRecreated;
 
     private UnsaveableState(ClassModel type, Set<String> found, Predicate<String> isRecreated) {
         super(OpenedClassReader.ASM_API);
@@ -43,17 +48,44 @@ public final class UnsaveableState extends MethodVisitor {
     }
 
     /**
-     * Returns the fields of a class that have an unsaveable type, or that a constructor sets to an unsaveable value.
+     * Returns the fields that cannot be saved even if their class is woven, because of their type or their lambda.
+     *
+     * @param isDurable whether the class is the durable object's own. Recovery runs the constructor of that object,
+     *     which recreates all its fields; for a part, it can only run simple initializers.
      */
-    public static Set<String> fieldsOf(ClassModel type, boolean isConstructed, ClassIndex index) {
-        Predicate<String> isRecreated = field ->
-                isConstructed || TransientInitializers.ofSaved(type, index).containsKey(field);
+    public static Set<String> fieldsOf(ClassModel type, boolean isDurable, ClassIndex index) {
+        Predicate<String> isRecreated =
+                field -> isDurable || TransientInitializers.ofSaved(type, index).containsKey(field);
         Set<String> found = new TreeSet<>();
         for (FieldModel each : type.fields()) {
-            if (State.has(each) && JdkTypes.selectsReplay(each)) {
+            if (State.has(each) && JdkTypes.isRestoredOnlyByReplay(each)) {
                 found.add(each.name());
             }
         }
+        found.addAll(fieldsWithLambdas(type, index, isRecreated));
+        return found;
+    }
+
+    /**
+     * Returns the fields of a part that can be saved only if its class is woven. Their initializers create a comparator
+     * lambda or a derived clock, which are saved by the name of the field, or a lock object, which weaving replaces.
+     */
+    static Set<String> saveableOnlyIfWoven(ClassModel type, ClassIndex index) {
+        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
+        // Without weaving, no lambda can be saved. Subtract the fields that weaving does not help either.
+        Set<String> fields = fieldsWithLambdas(type, index, /* isRecreated= */ any -> false);
+        fields.removeAll(fieldsOf(type, /* isDurable= */ false, index));
+        initializers.forEach((field, initializer) -> {
+            if (initializer.createsPlainObject() || initializer.derivesClock()) {
+                fields.add(field);
+            }
+        });
+        return fields;
+    }
+
+    /** Returns the fields that a constructor sets to a lambda, except for comparators that recovery can recreate. */
+    private static Set<String> fieldsWithLambdas(ClassModel type, ClassIndex index, Predicate<String> isRecreated) {
+        Set<String> found = new TreeSet<>();
         CodeUses.read(
                 index,
                 type.name(),
@@ -61,57 +93,46 @@ public final class UnsaveableState extends MethodVisitor {
         return found;
     }
 
-    /**
-     * Returns the fields whose initializer creates a lock object, or a lambda or clock that only a woven class can
-     * name.
-     */
-    static Set<String> namedByWeaving(ClassModel type, ClassIndex index) {
-        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
-        Set<String> named = new TreeSet<>();
-        CodeUses.read(
-                index,
-                type.name(),
-                each -> each.startsWith("<init>") ? new UnsaveableState(type, named, any -> false) : null);
-        named.removeAll(fieldsOf(type, false, index));
-        initializers.forEach((field, initializer) -> {
-            if (initializer.createsPlainObject() || initializer.derivesClock()) {
-                named.add(field);
-            }
-        });
-        return named;
+    @Override
+    public void visitVarInsn(int opcode, int local) {
+        // Each assignment begins by loading "this", so this also discards the expression of the previous assignment.
+        holdsLambda = false;
     }
 
     @Override
     public void visitTypeInsn(int opcode, String name) {
-        unsaveable &= opcode != Opcodes.NEW;
+        if (opcode == Opcodes.NEW) {
+            holdsLambda = false; // A new expression begins; the arguments of the constructor come after the "new".
+        }
     }
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        unsaveable = bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory");
+        holdsLambda = bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory");
         isComparator = descriptor.endsWith(")Ljava/util/Comparator;");
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        unsaveable &= name.equals("<init>")
-                ? COMPARATOR_HOLDERS.matcher(owner).matches()
-                : owner.equals("java/util/Comparator");
-        isComparator |= owner.equals("java/util/Comparator");
-    }
-
-    @Override
-    public void visitVarInsn(int opcode, int local) {
-        unsaveable = false;
+        // Only sorted collections and methods such as Comparator.comparing are known to keep a lambda in their result.
+        boolean isOfComparator = owner.equals("java/util/Comparator");
+        boolean keepsLambda =
+                name.equals("<init>") ? COMPARATOR_HOLDERS.matcher(owner).matches() : isOfComparator;
+        holdsLambda &= keepsLambda;
+        isComparator |= isOfComparator;
     }
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        if (unsaveable
+        if (holdsLambda
                 && opcode == Opcodes.PUTFIELD
                 && type.field(name).filter(State::has).isPresent()
-                && !(isComparator && isRecreated.test(name))) {
+                && !isSavedByName(name)) {
             found.add(name);
         }
+    }
+
+    private boolean isSavedByName(String field) {
+        return isComparator && isRecreated.test(field);
     }
 }

@@ -20,71 +20,105 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a durable class that can be rolled back, but that no redo record can hold. Each finding is a sentence with
- * a remedy.
+ * The state of a durable class that can be rolled back, but that no redo record can hold. Each finding is a sentence
+ * with a remedy.
  *
- * @param certain the fields with which a call would throw
- * @param doubtful the fields with which a call would throw once they have a value
- * @param possible the fields that may hold a lambda, and the classes that need weaving
- * @param onceReplayed whether release 965233e2 selected replay for the class because of the type of a field
+ * @param alwaysFailing the fields that always hold an unsaveable value, so that a call would throw
+ * @param failingOnceSet the fields with which a call would throw once they have a value
+ * @param otherFindings the obstacles that a {@link StateWalk} finds, such as a field that may hold a lambda, and the
+ *     classes that need weaving
+ * @param wasReplayedEarlier whether the state has a field of a type for which earlier releases made a class log its
+ *     calls instead of their effects
  */
 public record UnsupportedState(
-        List<String> certain, List<String> doubtful, List<String> possible, boolean onceReplayed) {
+        List<String> alwaysFailing,
+        List<String> failingOnceSet,
+        List<String> otherFindings,
+        boolean wasReplayedEarlier) {
 
     /** Examines a durable class, given the classes of its state that are saved field by field. */
     public static UnsupportedState of(Subject durable, List<ClassModel> state) {
         ClassIndex index = durable.index();
-        if (!index.services(StateCodec.class.getName()).isEmpty()) {
-            return new UnsupportedState(List.of(), List.of(), List.of(), false); // A codec may save any of them.
+        if (!index.services(StateCodec.class.getName()).isEmpty()) { // A codec may save any type.
+            return new UnsupportedState(List.of(), List.of(), List.of(), /* wasReplayedEarlier= */ false);
         }
         StateWalk walk = StateWalk.saved(durable.types());
         walk.object(durable.type());
-        List<String> possible = new ArrayList<>();
-        walk.obstacles().forEach(each -> possible.add(each.message()));
-        Set<String> certain = new LinkedHashSet<>();
-        Set<String> doubtful = new LinkedHashSet<>();
-        walk.unsupported().forEach((field, message) -> {
-            if (!mayBeBean(durable, field)) {
-                String name = field.substring(field.indexOf('.') + 1);
-                boolean isSet = index.withSuperclasses(durable.type()).stream()
-                        .anyMatch(each ->
-                                each.field(name).isPresent() && ConstructorCreations.isAlwaysSet(each, name, index));
-                (isSet ? certain : doubtful).add(message);
-            }
-        });
+        List<String> otherFindings = new ArrayList<>();
+        walk.obstacles().forEach(each -> otherFindings.add(each.message()));
+
+        Set<String> alwaysFailing = new LinkedHashSet<>();
+        Set<String> failingOnceSet = new LinkedHashSet<>();
+        addTypesWithoutSerializer(durable, walk.report(), alwaysFailing, failingOnceSet);
         for (ClassModel each : state) {
-            for (Creation creation : ConstructorCreations.of(each, index)) {
-                String problem = problem(each, creation, index, walk);
-                if (problem != null) {
-                    boolean isSet = ConstructorCreations.isAlwaysSet(each, creation.field(), index)
-                            && isAlwaysPresent(each, durable);
-                    (isSet ? certain : doubtful).add(problem);
-                }
-            }
-            String failure = index.origin(each.name()).isOutOfReach() && !Application.isWovenAsState(each)
-                    ? UnwovenClasses.failure(each, index)
-                    : null;
-            if (failure != null) {
-                possible.add("its state has the unwoven class " + each.binaryName() + ", " + failure + "; "
-                        + UnwovenClasses.WEAVE_MODULE);
-            }
+            addUnsaveableCreations(durable, each, walk.report(), alwaysFailing, failingOnceSet);
+            addIfWeavingIsMissing(each, index, otherFindings);
         }
-        boolean onceReplayed = Stream.concat(walk.declared().stream(), walk.inherited().stream())
-                .flatMap(each -> index.find(each).stream())
-                .filter(each -> state.contains(each) || !SerialForms.isOfLibrary(each, durable.type(), index))
-                .flatMap(each -> each.fields().stream())
-                .anyMatch(each -> State.has(each) && JdkTypes.onceSelectedReplay(each));
-        return new UnsupportedState(List.copyOf(certain), List.copyOf(doubtful), List.copyOf(possible), onceReplayed);
+        return new UnsupportedState(
+                List.copyOf(alwaysFailing),
+                List.copyOf(failingOnceSet),
+                List.copyOf(otherFindings),
+                hasTypeThatOnceSelectedReplay(durable, state, walk.stateTypes()));
     }
 
-    /** Returns why a class that may work by replay has to keep replaying; null if it does not. */
-    public @Nullable String needsReplay() {
-        return onceReplayed
-                ? Stream.of(certain, doubtful, possible)
+    /**
+     * Returns the finding because of which the class has to log calls; null if it can log effects. A class that earlier
+     * releases recovered by replay may work despite its unsupported state. It keeps logging calls as long as any
+     * finding remains, so that an upgrade does not break it.
+     */
+    public @Nullable String reasonToKeepReplay() {
+        return wasReplayedEarlier
+                ? Stream.of(alwaysFailing, failingOnceSet, otherFindings)
                         .flatMap(List::stream)
                         .findFirst()
                         .orElse(null)
                 : null;
+    }
+
+    /** Adds the findings about fields and elements whose declared type has no serializer. */
+    private static void addTypesWithoutSerializer(
+            Subject durable, ObstacleReport report, Set<String> alwaysFailing, Set<String> failingOnceSet) {
+        ClassIndex index = durable.index();
+        report.withoutSerializer().forEach((path, message) -> {
+            // The path "Shop.buffer" yields the field "buffer". A longer one, such as "Shop.cart.buffer", yields a text
+            // that matches no field, so its value counts as possibly absent.
+            String field = path.substring(path.indexOf('.') + 1);
+            if (!mayBeBean(durable, field)) {
+                boolean isSet = index.withSuperclasses(durable.type()).stream()
+                        .anyMatch(each ->
+                                each.field(field).isPresent() && ConstructorCreations.isAlwaysSet(each, field, index));
+                (isSet ? alwaysFailing : failingOnceSet).add(message);
+            }
+        });
+    }
+
+    /** Returns whether a field is final and holds a constructor argument. Spring's beans there are not saved. */
+    private static boolean mayBeBean(Subject durable, String field) {
+        return durable.type().field(field).filter(each -> each.isFinal()).isPresent()
+                && durable.type().methods().stream()
+                        .flatMap(each -> each.writes().stream())
+                        .anyMatch(each -> each.isGiven() && each.field().equals(field))
+                && durable.index()
+                        .find("org/springframework/beans/factory/BeanFactory")
+                        .isPresent();
+    }
+
+    /** Adds the findings about unsaveable objects that the constructors of a class put into its fields. */
+    private static void addUnsaveableCreations(
+            Subject durable,
+            ClassModel type,
+            ObstacleReport report,
+            Set<String> alwaysFailing,
+            Set<String> failingOnceSet) {
+        ClassIndex index = durable.index();
+        for (Creation creation : ConstructorCreations.of(type, index)) {
+            String problem = problem(type, creation, index, report);
+            if (problem != null) {
+                boolean isSet = ConstructorCreations.isAlwaysSet(type, creation.field(), index)
+                        && isAlwaysPresent(type, durable);
+                (isSet ? alwaysFailing : failingOnceSet).add(problem);
+            }
+        }
     }
 
     /** Returns whether a class is that of the durable object, or of a part that its constructor always creates. */
@@ -95,27 +129,14 @@ public record UnsupportedState(
                                 && ConstructorCreations.isAlwaysSet(durable.type(), each.field(), durable.index()));
     }
 
-    /** Returns whether a path is a final field that holds a constructor argument. Spring's beans there are not saved. */
-    private static boolean mayBeBean(Subject durable, String path) {
-        String field = path.substring(path.indexOf('.') + 1);
-        return durable.type().field(field).filter(each -> each.isFinal()).isPresent()
-                && durable.type().methods().stream()
-                        .flatMap(each -> each.writes().stream())
-                        .anyMatch(each -> each.isGiven() && each.field().equals(field))
-                && durable.index()
-                        .find("org/springframework/beans/factory/BeanFactory")
-                        .isPresent();
-    }
-
     /** Describes a field whose new object cannot be saved; null if the object can be saved. */
-    private static @Nullable String problem(ClassModel type, Creation creation, ClassIndex index, StateWalk walk) {
+    private static @Nullable String problem(
+            ClassModel type, Creation creation, ClassIndex index, ObstacleReport report) {
         // An already woven class creates tracked subclasses in place of the JDK's collections.
         boolean isSupported = RawClassFile.isPlatform(creation.created())
                 || creation.created().startsWith("dev/reknit/runtime/state/collections/");
         ClassModel value = isSupported ? null : index.find(creation.created()).orElse(null);
-        if (value == null
-                || index.isSubtype(value.name(), "java/util/Comparator").orElse(true)
-                || index.isSubtype(value.name(), "java/time/InstantSource").orElse(true)) {
+        if (value == null || mayBeSavedByFieldName(value, index)) {
             return null;
         }
         List<ClassModel> classes = index.withSuperclasses(value);
@@ -124,12 +145,44 @@ public record UnsupportedState(
         String setTo = "is set to a " + value.binaryName();
         if (base.startsWith("java.") && !CapturableTypes.holdsNothing(base)) {
             String problem = setTo + ", which extends " + base + " and inherits its state, so it cannot be saved";
-            return walk.inField(type, creation.field(), problem, Remedies.forSubclassOf(base));
+            return report.inField(type, creation.field(), problem, Remedies.forSubclassOf(base));
         }
-        if (value.local() && classes.size() == 1 && (value.access() & Opcodes.ACC_RECORD) == 0) {
+        // A local class with any other superclass may inherit a library's serialized form, which only the runtime
+        // judges.
+        boolean extendsJdkClassDirectly = classes.size() == 1;
+        if (value.local() && extendsJdkClassDirectly && (value.access() & Opcodes.ACC_RECORD) == 0) {
             String problem = setTo + ", a local or anonymous class, whose name is not stable, so it cannot be saved";
-            return walk.inField(type, creation.field(), problem, "make it a static nested class");
+            return report.inField(type, creation.field(), problem, "make it a static nested class");
         }
         return null;
+    }
+
+    /**
+     * Returns whether a class is a comparator or clock, which the runtime can save by the name of its field. If a
+     * supertype is missing, the answer is true, so that only certain problems are reported.
+     */
+    private static boolean mayBeSavedByFieldName(ClassModel value, ClassIndex index) {
+        return index.isSubtype(value.name(), "java/util/Comparator").orElse(true)
+                || index.isSubtype(value.name(), "java/time/InstantSource").orElse(true);
+    }
+
+    /** Adds a finding if a class of another module or of a dependency is unwoven, and can be saved only if woven. */
+    private static void addIfWeavingIsMissing(ClassModel type, ClassIndex index, List<String> findings) {
+        boolean staysUnwoven = index.origin(type.name()).isOutOfReach() && !Application.isWovenAsState(type);
+        String failure = staysUnwoven ? UnwovenClasses.whyUnsaveable(type, index) : null;
+        if (failure != null) {
+            findings.add("its state has the unwoven class " + type.binaryName() + ", " + failure + "; "
+                    + UnwovenClasses.WEAVE_MODULE);
+        }
+    }
+
+    /** Computes {@link #wasReplayedEarlier}. The fields behind the serialized form of a library do not count. */
+    private static boolean hasTypeThatOnceSelectedReplay(Subject durable, List<ClassModel> state, StateTypes reached) {
+        ClassIndex index = durable.index();
+        return Stream.concat(reached.declared().stream(), reached.inherited().stream())
+                .flatMap(each -> index.find(each).stream())
+                .filter(each -> state.contains(each) || !SerialForms.isOfLibrary(each, durable.type(), index))
+                .flatMap(each -> each.fields().stream())
+                .anyMatch(each -> State.has(each) && JdkTypes.onceSelectedReplay(each));
     }
 }

@@ -48,59 +48,94 @@ public final class UnwovenClasses {
 
     private UnwovenClasses() {}
 
-    /** Returns whether the agent weaves a class from another jar or folder. */
-    public static boolean needWeaving(ClassModel type, ClassIndex index) {
+    /**
+     * Returns whether the agent weaves a class from another jar or folder. Besides a class that is
+     * {@linkplain #whyUnsaveable unsaveable} without weaving, that is a class without a serialized form that:
+     *
+     * <ul>
+     *   <li>has a transient lock, logger or other service, or only transient fields that hold derived values. Unwoven,
+     *       the class could have these fields saved as if they were data;
+     *   <li>or mentions one of Reknit's types, such as an annotation.
+     * </ul>
+     */
+    public static boolean needsWeaving(ClassModel type, ClassIndex index) {
         if (SerialForms.isDefined(type, index)) {
-            return failure(type, index) != null;
+            return whyUnsaveable(type, index) != null;
         }
         byte[] classFile = index.read(type.name());
         return classFile != null
                 && (hasTransientService(type)
-                        || new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE)
+                        || mentionsReknit(classFile)
                         || hasOnlyDerivedTransients(type, index)
-                        || failure(type, index) != null);
+                        || whyUnsaveable(type, index) != null);
+    }
+
+    private static boolean mentionsReknit(byte[] classFile) {
+        return new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE);
     }
 
     /** Returns why objects of an unwoven class cannot be saved or recovered, as a relative clause; null if they can. */
-    public static @Nullable String failure(ClassModel type, ClassIndex index) {
+    public static @Nullable String whyUnsaveable(ClassModel type, ClassIndex index) {
         if (SerialForms.isDefined(type, index)) {
-            boolean isAnnotated = type.fields().stream().anyMatch(each -> !each.isTransient() && each.isEphemeral())
-                    || type.methods().stream()
-                            .anyMatch(each -> each.annotation(TransientFields.AFTER_RECOVERY)
-                                    .isPresent());
-            return isAnnotated ? "whose serialized form ignores @Ephemeral and @AfterRecovery" : null;
+            return hasAnnotationsThatFormIgnores(type)
+                    ? "whose serialized form ignores @Ephemeral and @AfterRecovery"
+                    : null;
         }
         if (needsInitializers(type, index)) {
             return "whose transient fields recovery would neither restore nor initialize";
         }
+        // The remaining reasons are values that a constructor creates. The runtime supports the known libraries by
+        // name, an interface has no constructor, and weaving would not make a local class saveable.
         if (Application.isKnownLibrary(type.name()) || type.isInterface() || type.local()) {
             return null;
         }
+        String field = initializedUnsaveableTransient(type, index);
+        if (field != null) {
+            return "whose transient field " + field + " could be neither saved nor initialized";
+        }
+        Set<String> fields = UnsaveableState.saveableOnlyIfWoven(type, index);
+        return fields.isEmpty()
+                ? null
+                : "whose constructor sets a comparator, clock or lock object (" + String.join(", ", fields) + ")";
+    }
+
+    private static boolean hasAnnotationsThatFormIgnores(ClassModel type) {
+        return type.fields().stream().anyMatch(each -> !each.isTransient() && each.isEphemeral())
+                || type.methods().stream()
+                        .anyMatch(each ->
+                                each.annotation(TransientFields.AFTER_RECOVERY).isPresent());
+    }
+
+    /** Returns the first transient field that cannot be saved and has a real initializer; null if there is none. */
+    private static @Nullable String initializedUnsaveableTransient(ClassModel type, ClassIndex index) {
         for (Map.Entry<String, Initializer> each :
                 TransientInitializers.of(type, index).entrySet()) {
             if (!isReset(each.getValue())
                     && type.field(each.getKey())
                             .filter(UnwovenClasses::isUnsaveable)
                             .isPresent()) {
-                return "whose transient field " + each.getKey() + " could be neither saved nor initialized";
+                return each.getKey();
             }
         }
-        Set<String> named = UnsaveableState.namedByWeaving(type, index);
-        return named.isEmpty()
-                ? null
-                : "whose constructor sets a comparator, clock or lock object (" + String.join(", ", named) + ")";
+        return null;
     }
 
-    /** Returns whether objects of a class are saved or recovered differently if the class is not woven. */
+    /**
+     * Returns whether objects of a class are saved or recovered differently if the class is not woven. This is wider
+     * than {@link #needsWeaving}: any serialized form or transient field makes a difference, even if it is harmless.
+     */
     public static boolean differsFromWoven(ClassModel type, ClassIndex index) {
         return SerialForms.isDefined(type, index)
-                || needWeaving(type, index)
+                || needsWeaving(type, index)
                 || unwovenHierarchy(type, index).stream()
                         .flatMap(each -> each.fields().stream())
                         .anyMatch(FieldModel::isTransient);
     }
 
-    /** Returns the transient fields that an unwoven class saves, and that a woven one would not. */
+    /**
+     * Returns the transient fields that an unwoven class saves, and that a woven one would not. Their role is
+     * {@code UNWOVEN}: transient in an unwoven class that is not serializable.
+     */
     public static List<String> savedTransients(ClassModel type, ClassIndex index) {
         return Application.isKnownLibrary(type.name())
                 ? List.of()
@@ -110,19 +145,31 @@ public final class UnwovenClasses {
                         .toList();
     }
 
-    /** Returns whether the transient fields that {@code level} declares are not saved in an object of a class. */
-    static boolean dropsTransients(ClassModel level, ClassModel type, Application application) {
+    /**
+     * Returns whether the transient fields of a class of the application are not saved; false for a library's class.
+     *
+     * @param declarer the class that declares the fields
+     * @param type the class of the object, which is {@code declarer} or a subclass
+     */
+    static boolean dropsTransients(ClassModel declarer, ClassModel type, Application application) {
         ClassIndex index = application.index();
-        if (application.weaves(level)) {
+        if (application.weaves(declarer)) {
             return true;
         }
-        return application.has(level.name())
-                && !SerialForms.isDefined(type, index)
-                && (isSerializable(type, index)
-                        || (!index.origin(level.name()).isOutOfReach() && needWeaving(level, index)));
+        if (!application.has(declarer.name()) || SerialForms.isDefined(type, index)) {
+            return false; // A library's class, or one whose serialized form may write the fields.
+        }
+        // Default serialization omits transient fields, and so does a class that the agent weaves of its own accord.
+        return isSerializable(type, index) || isWovenByAgent(declarer, index);
     }
 
-    /** Returns whether a class has a transient field whose type is not data. */
+    private static boolean isWovenByAgent(ClassModel type, ClassIndex index) {
+        return !index.origin(type.name()).isOutOfReach() && needsWeaving(type, index);
+    }
+
+    /**
+     * Returns whether a class has a transient field whose type is not data, such as a lock, a logger or an executor.
+     */
     private static boolean hasTransientService(ClassModel type) {
         return type.fields().stream().anyMatch(each -> each.isTransient() && !State.isData(each));
     }

@@ -10,11 +10,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds steps that a workflow passes to other threads, where they would run as ordinary, unrecorded calls. Tasks are
- * not tracked through variables: if a workflow body uses other threads, every task is assumed to run on another thread,
- * unless the next call is known to run the task on the same thread.
+ * Finds steps that a workflow passes to other threads, where they would run as ordinary, unrecorded calls.
+ *
+ * <p>A <i>task</i> is a lambda, a method reference, or a new {@code Runnable} or similar object. It can reach another
+ * thread in two ways:
+ *
+ * <ul>
+ *   <li>Through a <i>handoff</i>, such as {@code Executor.execute}. Tasks are not tracked through variables: if a
+ *       workflow has any handoff, every task is assumed to run on another thread, unless the next call is known to run
+ *       it in place.
+ *   <li>Through a parallel stream. The tasks of a stream are judged when its pipeline ends, because a later call may
+ *       still make it parallel or sequential.
+ * </ul>
  */
 record ParallelSteps(Subject subject, WorkflowCalls calls) {
     private static final String STREAMS = "java/util/stream/";
@@ -31,38 +41,62 @@ record ParallelSteps(Subject subject, WorkflowCalls calls) {
             "java/util/concurrent/StructuredTaskScope");
     private static final Set<String> IN_PLACE = Set.of("forEach", "removeIf", "replaceAll", "computeIfAbsent");
 
+    /** Checks the calls and field accesses of a workflow and of the methods that it reaches, method by method. */
     void check(List<Access> body, Problems problems) {
         Access handoff = body.stream().filter(this::isHandoff).findFirst().orElse(null);
-        // Tasks of a stream are collected until its pipeline ends, because a later call may make it parallel or
-        // sequential.
-        Access parallel = null;
-        List<Access> pipeline = new ArrayList<>();
+        // The tasks of the current stream pipeline, and the call that has made it parallel; null while it is not.
+        List<Access> streamTasks = new ArrayList<>();
+        Access parallelCall = null;
         for (Access each : body) {
-            Use next = each.next == null ? each.use : each.next.use;
-            if (!calls.callbacks(each).isEmpty()) {
-                if (parallel != null || next.owner().startsWith(STREAMS)) {
-                    pipeline.add(each);
-                } else if (handoff != null && !runsInPlace(next)) {
+            if (isTask(each)) {
+                Use consumer = consumerOf(each);
+                if (parallelCall != null || consumer.owner().startsWith(STREAMS)) {
+                    streamTasks.add(each);
+                } else if (handoff != null && !runsInPlace(consumer)) {
                     report(each, handoff, problems);
                 }
             } else if (returnsStream(each.use)) {
-                parallel = each.use.name().equals("sequential")
-                        ? null
-                        : calls.reach(List.of(each)).stream()
-                                .filter(ParallelSteps::isParallel)
-                                .findFirst()
-                                .orElse(parallel);
+                parallelCall = parallelCallAfter(each, parallelCall);
             }
-            if (each.next == null || (each.use.owner().startsWith(STREAMS) && !returnsStream(each.use))) {
-                for (Access stage : pipeline) {
-                    if (parallel != null) {
-                        report(stage, parallel, problems);
+            if (endsPipeline(each)) {
+                if (parallelCall != null) {
+                    for (Access task : streamTasks) {
+                        report(task, parallelCall, problems);
                     }
                 }
-                pipeline.clear();
-                parallel = null;
+                streamTasks.clear();
+                parallelCall = null;
             }
         }
+    }
+
+    private boolean isTask(Access access) {
+        return !calls.callbacks(access).isEmpty();
+    }
+
+    /** Returns the access that is taken to receive a task: the next one, or the task itself at the end of a method. */
+    private static Use consumerOf(Access task) {
+        return task.next == null ? task.use : task.next.use;
+    }
+
+    /**
+     * Returns the call that makes the result of a call a parallel stream; null if the stream is sequential. That may be
+     * the call itself, one inside the application's method that it calls, or the earlier one of the pipeline.
+     */
+    private @Nullable Access parallelCallAfter(Access streamCall, @Nullable Access earlier) {
+        if (streamCall.use.name().equals("sequential")) {
+            return null;
+        }
+        return calls.reach(List.of(streamCall)).stream()
+                .filter(ParallelSteps::isParallel)
+                .findFirst()
+                .orElse(earlier);
+    }
+
+    /** Returns whether an access is the terminal operation of a stream, or the last access of its method. */
+    private static boolean endsPipeline(Access access) {
+        boolean isTerminal = access.use.owner().startsWith(STREAMS) && !returnsStream(access.use);
+        return isTerminal || access.next == null;
     }
 
     private static boolean runsInPlace(Use call) {
@@ -83,11 +117,12 @@ record ParallelSteps(Subject subject, WorkflowCalls calls) {
                 && subject.types().isAny(call.use.owner(), THREADS);
     }
 
-    private void report(Access task, Access handoff, Problems problems) {
+    /** Reports the steps that a task calls, naming the handoff or parallel call that moves it to another thread. */
+    private void report(Access task, Access cause, Problems problems) {
         List<Subject> called = new ArrayList<>(calls.callbacks(task));
         calls.reach(List.of(task)).forEach(each -> calls.target(each.use).ifPresent(called::add));
         for (Subject each : called) {
-            String call = each.guarded().name() + " on another thread by " + handoff.use.name();
+            String call = each.guarded().name() + " on another thread by " + cause.use.name();
             String remedy = "call it on the body's thread, or move the parallel work into one step";
             if (RecordedMethods.isStep(each)) {
                 problems.error(subject, "calls the step " + call + ", where it is not recorded; " + remedy);

@@ -22,28 +22,32 @@ import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/** Describes, for the weave report, how each field of a class is rolled back, given the tracking decisions. */
-final class Accounts {
+/**
+ * Explains the tracking decisions for the weave report and for error messages: how each field of a class is rolled
+ * back, which fields are state, and why a class is not tracked or not saveable.
+ */
+final class TrackingExplanations {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
     private final Decisions decisions;
     private final Superclasses superclasses;
 
-    Accounts(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
+    TrackingExplanations(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
         this.index = index;
         this.scope = scope;
         this.decisions = decisions;
-        this.superclasses = new Superclasses(index, (name, subclass) -> null);
+        this.superclasses = new Superclasses(index);
     }
 
     /** Describes the state fields of a class; empty if it is neither tracked nor has a checkpointed method. */
     List<StateField> of(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
-        StateAccount account = new StateAccount(index, name -> logs(name, type.name()), checkpointed);
+        StateAccount account = new StateAccount(index, name -> willLogChanges(name, type.name()), checkpointed);
         TrackedClass tracked = nest == null ? null : nest.find(type.name());
         if (tracked != null) {
             return account.ofTracked(
                     type, tracked.copied().stream().map(FieldModel::name).collect(Collectors.toSet()));
         }
+        // A class that was tracked earlier lists its copied fields in a constant.
         Optional<FieldModel> copied = type.isWoven() ? type.field(Marks.COPIED) : Optional.empty();
         if (copied.isPresent()) {
             return account.ofTracked(
@@ -53,29 +57,36 @@ final class Accounts {
     }
 
     /**
-     * Returns the roles of a class's fields that are not state, and of all fields of the unwoven ones among its parts.
+     * Returns the roles of a class's fields that are not state, and of all fields of the unwoven classes in its state.
+     *
+     * @param stateTypes the internal names of the declared types in its state
+     * @param isOnlyRolledBack whether the class is neither durable nor has an atomic method
      */
-    List<Role> roles(ClassModel type, Set<String> parts, LibraryClasses libraries, boolean isOnlyRolledBack) {
+    List<Role> roles(ClassModel type, Set<String> stateTypes, LibraryClasses libraries, boolean isOnlyRolledBack) {
         List<Role> roles = new ArrayList<>();
         type.fields().stream()
                 .filter(each -> !State.has(each))
                 .forEach(each -> roles.add(new Role(each.name(), each.role())));
-        for (String name : new TreeSet<>(parts)) {
+        for (String name : new TreeSet<>(stateTypes)) {
+            // The internals of libraries that the runtime supports by name, such as Guava, are left out.
             if (libraries.contains(name) && !Application.isKnownLibrary(name)) {
                 ClassModel part = index.find(name).orElseThrow();
-                boolean isOwn = isOnlyRolledBack
+                // A plain rollback treats an unwoven class in the application's packages as if it were woven, so that
+                // its transient fields are not state.
+                boolean countsAsWoven = isOnlyRolledBack
                         && PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName());
                 index.withSuperclasses(part).stream()
                         .flatMap(each -> each.fields().stream())
                         .forEach(each -> roles.add(new Role(
                                 part.binaryName() + '.' + each.name(),
-                                isOwn ? each.role() : UnwovenHolder.role(each, part, index))));
+                                countsAsWoven ? each.role() : UnwovenHolder.role(each, part, index))));
             }
         }
         roles.removeIf(each -> each.role() == FieldRole.STATIC || each.role() == FieldRole.GENERATED);
         return roles;
     }
 
+    /** Completes "is copied, since". In the last clause, "that" is the fact that the class is checkpointed state. */
     private String whyNotTracked(ClassModel type) {
         if (decisions.failure(type.name()) != null) {
             return "weaving it so that it logs its changes failed";
@@ -88,11 +99,14 @@ final class Accounts {
                 : "it, or a class nested with it, was loaded before that was known, is excluded, or was woven elsewhere";
     }
 
+    /** Completes "objects of the class cannot be saved, because". The last clause lists the remaining causes. */
     String whyNotSaved(ClassModel type) {
         TrackingDecisions.Failure failure = decisions.failure(type.name());
+        if (failure != null) {
+            return "it " + failure.why();
+        }
         for (ClassModel each : index.withSuperclasses(type)) {
-            if (failure == null
-                    && each != type
+            if (each != type
                     && index.origin(each.name()).kind() == Origin.Kind.MODULE
                     && !Names.isSaveable(each)
                     && each.fields().stream().anyMatch(State::has)) {
@@ -100,24 +114,27 @@ final class Accounts {
                         + UnwovenClasses.WEAVE_MODULE;
             }
         }
-        return failure != null
-                ? "it " + failure.why()
-                : "it, or a class nested with it or above it, was loaded before that was known, is excluded, or was woven"
-                        + " elsewhere; weave it at build time, together with these";
+        return "it, or a class nested with it or above it, was loaded before that was known, is excluded, or was woven"
+                + " elsewhere; weave it at build time, together with these";
     }
 
-    /** Returns whether instances of a class log their changes, as far as that is known before the class is woven. */
-    private boolean logs(String name, String subclass) {
+    /**
+     * Returns whether instances of a class log their changes, or probably will once it is woven.
+     *
+     * @param holder the reported class, which has a field of that type
+     */
+    private boolean willLogChanges(String name, String holder) {
         TrackedNest nest = decisions.nest(name);
         if (nest != null) {
             return nest.find(name) != null;
         }
         ClassModel type = index.find(name).orElse(null);
-        if (type == null || decisions.hasPassed(name) || type.isWoven()) {
+        if (type == null || decisions.isLeftUntracked(name) || type.isWoven()) {
             return type != null && Names.isTracked(type);
         }
-        return scope.covers(name)
-                && scope.isOwn(name, subclass)
-                && (type.isInterface() || superclasses.of(type) != null);
+        // Undecided so far. The class will be tracked if it is woven together with its holder, unless a superclass is
+        // missing or is a JDK class with state.
+        boolean isWovenWithHolder = scope.covers(name) && scope.isOwn(name, holder);
+        return isWovenWithHolder && (type.isInterface() || superclasses.of(type) != null);
     }
 }
