@@ -34,10 +34,12 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
 
     private final WeakReference<ClassLoader> loader;
     private final ClassIndex index = new ClassIndex(this);
+    /** The jars and folders from which this loader has defined classes, by URL. */
     private final Map<String, Place> places = new ConcurrentHashMap<>();
+
     private final Set<String> wovenAtLoad = ConcurrentHashMap.newKeySet();
     private final RuleFiles rules;
-    private final AppLoaders all;
+    private final AppLoaders appLoaders;
     private final TrackingDecisions tracking;
 
     // Computed on first use.
@@ -55,10 +57,10 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
 
     private record ClassFile(String name, byte[] bytes) {}
 
-    AppLoader(ClassLoader loader, RuleFiles rules, AppLoaders all) {
+    AppLoader(ClassLoader loader, RuleFiles rules, AppLoaders appLoaders) {
         this.loader = new WeakReference<>(loader);
         this.rules = rules;
-        this.all = all;
+        this.appLoaders = appLoaders;
         this.tracking = new TrackingDecisions(index, this);
     }
 
@@ -71,7 +73,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private Weaver makeWeaver() {
         ClassLoader from = loader.get();
         RuleBook book = from == null ? RuleBook.EMPTY : rules.of(from);
-        Weaver plain = all.everTracks() ? all.plainWeaver().with(tracking) : all.plainWeaver();
+        Weaver plain = appLoaders.everTracks() ? appLoaders.plainWeaver().with(tracking) : appLoaders.plainWeaver();
         if (book == null) {
             return plain; // This thread is still searching for the rules, so the weaver is not cached.
         }
@@ -89,7 +91,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return index;
     }
 
-    /** Returns whether recovery may instantiate a class that the durable class does not name. */
+    /** Returns whether recovery may instantiate a class, although the allowlist {@code known} does not contain it. */
     boolean mayBeMade(String name, Set<String> known) {
         return tracking.mayBeMade(name, known);
     }
@@ -134,7 +136,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
 
     @Override
     public boolean covers(String name) {
-        return all.mayTrack(name);
+        return appLoaders.mayTrack(name);
     }
 
     /**
@@ -190,6 +192,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return from == null ? List.of() : ClassIndex.resources(from, path);
     }
 
+    /** Returns the jar or folder of a class, unless the agent's options exclude the class or declare it as state. */
     @Override
     public Origin origin(String name) {
         ClassLoader from = loader.get();
@@ -197,10 +200,10 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
             return Origin.DEPENDENCY;
         }
         Origin found = Origin.in(from, name);
-        if (!all.options().covers(name)) {
+        if (!appLoaders.options().covers(name)) {
             return found.isJar() ? Origin.DEPENDENCY : Origin.EXCLUDED;
         }
-        if (all.options().isState(name)) {
+        if (appLoaders.options().isState(name)) {
             return Origin.OWN;
         }
         return found.isJar() && bundles(from).contains(found.location())
@@ -218,7 +221,9 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return !others.isEmpty() && !others.contains(Origin.in(from, name).location());
     }
 
-    /** Returns the locations that contain Reknit's annotations. An application's jar has them if it bundles its libraries. */
+    /**
+     * Returns the locations that contain Reknit's annotations, as an application's jar does if it bundles libraries.
+     */
     private Set<String> bundles(ClassLoader from) {
         Set<String> known = bundles;
         if (known == null) {
@@ -235,9 +240,10 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return known;
     }
 
+    /** The deprecated rule that selects state by its package applies unless the option {@code state} is set. */
     @Override
     public boolean selectsByPackage() {
-        return all.options().state().isEmpty();
+        return appLoaders.options().state().isEmpty();
     }
 
     /**
@@ -255,12 +261,12 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     // A record instead of a lambda, because the first use of a lambda slows down start-up.
-    private record Nearby(AppLoader to, @Nullable ProtectionDomain domain) implements ClassIndex.ClassFiles {
+    private record Nearby(AppLoader owner, @Nullable ProtectionDomain domain) implements ClassIndex.ClassFiles {
         @Override
         public byte @Nullable [] read(String name) {
             CodeSource source = domain == null ? null : domain.getCodeSource();
             URL location = source == null ? null : source.getLocation();
-            return location == null ? null : to.place(location).read(name);
+            return location == null ? null : owner.place(location).read(name);
         }
     }
 

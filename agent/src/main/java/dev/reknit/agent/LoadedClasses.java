@@ -21,8 +21,8 @@ final class LoadedClasses {
     }
 
     /**
-     * Makes the class loaders that are already loaded delegate Reknit's classes to the loader that defines Reknit.
-     * Class loaders that are loaded later get the same change.
+     * Retransforms the class loaders that are already loaded, so that {@link WeavingTransformer} makes them delegate
+     * Reknit's classes to the loader that defines Reknit. It makes the same change to those that are loaded later.
      */
     void askHomeFirst() {
         for (Class<?> each : jvm.getAllLoadedClasses()) {
@@ -63,7 +63,7 @@ final class LoadedClasses {
                 continue;
             }
             if (each.getName().equals("org.slf4j.LoggerFactory")) {
-                outcome.slf4jUsed();
+                outcome.slf4jUsed(); // The transformer has not seen this class load, and so could not report it.
             } else if (isModifiable(each) && options.covers(each.getName())) {
                 byte[] classFile = classFile(each);
                 if (classFile != null

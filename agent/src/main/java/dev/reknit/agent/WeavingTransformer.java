@@ -122,6 +122,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             return true;
         }
         from.index().recordUnannotated(name);
+        // This is refused if a decision on another class has meanwhile required that this one be woven.
         return !weaver.letPass(name);
     }
 
@@ -157,6 +158,7 @@ final class WeavingTransformer implements ClassFileTransformer {
         return weaving.classFile();
     }
 
+    /** Unless the agent was attached, the application has not started, so unsupported methods can be made to throw. */
     private Weaving weaveLoaded(AppLoader from, byte[] classFile) {
         return attached
                 ? from.weaver().weaveLoaded(classFile, from.index())

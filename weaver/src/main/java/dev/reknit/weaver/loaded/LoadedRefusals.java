@@ -41,7 +41,7 @@ public final class LoadedRefusals {
                 String policy = each.applied().get(0).values().name();
                 Problem problem = refusal(plan, each.method().display(), policy, reason.get());
                 problems.add(problem);
-                if (each.isRecorded()) {
+                if (each.isRecorded()) { // A workflow or step must not run without being recorded.
                     refused.add(Durability.refused(plan.type(), each.method(), problem.line()));
                 }
             }
@@ -51,9 +51,18 @@ public final class LoadedRefusals {
             problems.add(refusal(plan, each.field().name(), "Redundant", reason));
         }
         if (inUse) {
-            refused.clear();
+            refused.clear(); // Methods of a running application are only reported, and are not made to throw.
         }
-        return new ClassPlan(plan.type(), methods, List.of(), problems, plan.rules(), null, refused, null, null);
+        return new ClassPlan(
+                plan.type(),
+                methods,
+                /* fields= */ List.of(),
+                problems,
+                plan.rules(),
+                /* durable= */ null,
+                refused,
+                /* replicas= */ null,
+                /* journal= */ null);
     }
 
     private static Optional<String> reason(ClassPlan plan, MethodPlan method) {

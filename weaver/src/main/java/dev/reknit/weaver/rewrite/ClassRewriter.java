@@ -60,6 +60,7 @@ public final class ClassRewriter extends ClassVisitor {
 
     /**
      * For each workflow, the methods that it calls inside a {@code finally}-protected block or one that catches errors.
+     * The woven class lists them in a constant for the workflow engine.
      */
     private final Map<String, Set<String>> handledCalls = new LinkedHashMap<>();
 
@@ -94,7 +95,12 @@ public final class ClassRewriter extends ClassVisitor {
             String name = Names.redundantField(redundantFields.size());
             redundantFields.put(
                     each.field(),
-                    new Constant(name, Names.REDUNDANT_FIELD, each.field().name(), null, null));
+                    new Constant(
+                            name,
+                            Names.REDUNDANT_FIELD,
+                            each.field().name(),
+                            /* descriptor= */ null,
+                            /* number= */ null));
         }
     }
 
@@ -173,12 +179,14 @@ public final class ClassRewriter extends ClassVisitor {
     public void makeDurable(String classes) {
         if (plan.durable() != null) {
             Limits.checkText(classes);
-            durable = new Constant(Names.DURABLE, Names.DURABLE_GATE, classes, null, null);
+            durable = new Constant(
+                    Names.DURABLE, Names.DURABLE_GATE, classes, /* descriptor= */ null, /* number= */ null);
         }
     }
 
     private void declareGates(MethodPlan method) {
         MethodModel model = method.method();
+        // Fail early if the name of a method that may be generated for this one would be too long.
         Limits.checkName(Names.locked(model.name()));
         if (method.hasAttempts()) {
             String name = Names.gate(attemptGates.size());
@@ -194,12 +202,12 @@ public final class ClassRewriter extends ClassVisitor {
         String name = method.method().name();
         String descriptor = method.method().descriptor();
         if (method.isAtomic()) {
-            return new Constant(Names.atomicGate(number), Names.ATOMIC_GATE, name, descriptor, null);
+            return new Constant(Names.atomicGate(number), Names.ATOMIC_GATE, name, descriptor, /* number= */ null);
         }
         if (method.isJournaled()) {
-            return new Constant(Names.journalGate(number), Names.JOURNAL_GATE, name, descriptor, null);
+            return new Constant(Names.journalGate(number), Names.JOURNAL_GATE, name, descriptor, /* number= */ null);
         }
-        return new Constant(Names.checkpointGate(number), Names.CHECKPOINT_GATE, name, descriptor, null);
+        return new Constant(Names.checkpointGate(number), Names.CHECKPOINT_GATE, name, descriptor, /* number= */ null);
     }
 
     private static String key(MethodModel method) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param field the name of the static field
  * @param type the internal name of the object's class
- * @param member the name of the guarded member
+ * @param member the name of the guarded member; for the gate of a durable class, its allowlist
  * @param descriptor the descriptor of the guarded method; null for a field
  * @param number a further argument; null for none
  */

@@ -43,7 +43,21 @@ abstract class StateWrapper {
     abstract void succeeded(int result);
 
     /**
-     * Generates the tier for one method.
+     * Generates the tier for one method. The handler does not cover {@code succeeded}, so a call has only one outcome.
+     *
+     * <pre>{@code
+     * opened = gate.open(this);
+     * try {
+     *     begin();
+     *     log = opened.log();
+     *     result = log != null ? scoped(log, arguments) : inner(arguments);
+     * } catch (Throwable failure) {   // stored in the variable of the result
+     *     opened.failed(failure);
+     *     throw failure;
+     * }
+     * succeeded(result);
+     * return result;
+     * }</pre>
      *
      * @param scoped the body that writes an undo log, called instead of the plain body when there is a log; null if
      *     there is none

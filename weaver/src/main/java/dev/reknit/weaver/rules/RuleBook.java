@@ -14,14 +14,16 @@ public final class RuleBook {
     public static final RuleBook EMPTY = new RuleBook(List.of());
 
     private final List<PointcutRule> rules;
+    /** The quick test of each rule, at the same index as in {@link #rules}. */
     private final List<NameTest> tests = new ArrayList<>();
+
     private final List<byte[]> inheritedAnnotations;
     private boolean supertypesOfPlatform;
 
     private RuleBook(List<PointcutRule> rules) {
         this.rules = rules;
         NameTests nameTests = new NameTests();
-        this.inheritedAnnotations = nameTests.inheritedAnnotations();
+        this.inheritedAnnotations = nameTests.inheritedAnnotations(); // A live list, which the loop fills.
         for (PointcutRule each : rules) {
             Pointcut parsed = each.pointcut().parse();
             tests.add(nameTests.of(parsed));

@@ -156,7 +156,7 @@ final class UndeclaredIdempotency {
                 checkClassifier(
                         each,
                         new AnnotationValues(Retry.class, retry.annotation()),
-                        retry.on() == null,
+                        /* isOnClass= */ retry.on() == null,
                         lookup.ofDeclaration(type, each));
             }
         }

@@ -42,7 +42,7 @@ final class Barriers extends Operands {
     /** Tells whether a constructor has called {@code super(...)}; until then, no barrier may receive {@code this}. */
     private final Construction construction;
 
-    /** Whether the last call has returned a collector that creates its collection. */
+    /** Whether the previous call returned a collector that creates its collection, as in {@code collect(toList())}. */
     private boolean hasNewCollector;
 
     /**

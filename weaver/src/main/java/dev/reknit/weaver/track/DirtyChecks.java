@@ -23,8 +23,8 @@ import net.bytebuddy.jar.asm.Type;
  * such a value from one of its fields; for an array, only if that code may write to arrays or pass them on. Within
  * scopes, the holder is notified only if no scope is open on the holder's own durable object.
  *
- * <p>An <i>open</i> field is a state field that the nest does not describe, such as a public field of another class. Only
- * the runtime knows whether its object has a mark, so each access to it calls the runtime.
+ * <p>An <i>open</i> field is a state field that is not logged, such as a public one. If a class of another nest
+ * declares it, only the runtime knows whether the object has a mark, so the inserted code calls the runtime instead.
  *
  * <p>A constructor also sets the object's initial mark, and omits the test while the object cannot have escaped. The
  * inserted code has no branch, so it needs no stack map frame.
@@ -83,7 +83,9 @@ final class DirtyChecks extends Operands {
         }
     }
 
-    /** Emits an access to an open field, followed by a call into the runtime unless the object is new. */
+    /**
+     * Emits an access to an open field of another nest, followed by a call into the runtime unless the object is new.
+     */
     private void accessOpenField(int opcode, String owner, String name, String descriptor) {
         int slots = opcode == Opcodes.PUTFIELD ? Type.getType(descriptor).getSize() : 0;
         Kind object = operand(slots);

@@ -76,8 +76,7 @@ final class NestChoice {
 
     private @Nullable TrackedClass make(ClassModel type, Set<String> inProgress) {
         List<String> above = (type.access() & NO_FIELDS_OF_ITS_OWN) == 0 ? superclasses.of(type) : null;
-        // A class that inherits a rule is kept by reference or rejected, as a lock or a thread is, and so is not
-        // tracked.
+        // A subclass of a lock is kept by reference, and one of a thread is rejected, so neither is tracked.
         if (above == null || isValue(type) || superclasses.inherited(type) != Kind.UNKNOWN) {
             return null;
         }

@@ -81,8 +81,8 @@ abstract class Operands extends MethodVisitor {
     }
 
     /**
-     * Returns whether the object under construction certainly has not escaped: it was {@linkplain #markSelfHidden recorded as
-     * hidden}, and the code since then has passed no jump target and has used only the object's fields.
+     * Returns whether the object under construction certainly has not escaped: {@link #markSelfHidden} was called, and
+     * the code since then has passed no jump target and has used only the object's fields.
      */
     final boolean isSelfHidden() {
         return selfHidden;

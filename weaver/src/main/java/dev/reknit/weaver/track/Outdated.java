@@ -169,7 +169,6 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 continue;
             }
             String failure = UnwovenClasses.whyUnsaveable(part, index);
-
             List<String> transients = isDependency(part) ? List.of() : UnwovenClasses.savedTransients(part, index);
             if (failure != null) {
                 found.add(failure("has state of type " + each + ", which is not woven, and " + failure

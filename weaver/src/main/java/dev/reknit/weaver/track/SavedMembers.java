@@ -59,8 +59,8 @@ final class SavedMembers {
     /**
      * Writes the members.
      *
-     * @param named the fields that hold a comparator or clock, such as a lambda, which is saved by the name of its field
-     *     instead of by value
+     * @param named the fields that hold a comparator or clock, such as a lambda, which is saved by the name of its
+     *     field instead of by value
      * @param creations makes code create tracked collections
      */
     void write(Set<String> named, UnaryOperator<MethodVisitor> creations) {

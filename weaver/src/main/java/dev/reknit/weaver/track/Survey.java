@@ -141,7 +141,7 @@ public final class Survey {
         return all;
     }
 
-    /** Adds the state of the subtypes of owned checkpointedTypes, and the superclasses of their nests, until nothing is added. */
+    /** Adds the state of the subtypes of owned types, and the superclasses of their nests, until nothing is added. */
     private void follow(OwnedTypes owned) {
         Set<String> followed = new HashSet<>();
         boolean more = true;

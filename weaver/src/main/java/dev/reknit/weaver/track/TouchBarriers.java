@@ -36,6 +36,7 @@ record TouchBarriers(MethodVisitor code, int log) {
         } else {
             touch(barriers[0]);
         }
+        // Report each argument that is passed to other code, together with the receiver or class that gets it.
         for (int i = 0; i < arguments.length; i++) {
             if (barriers[i + 1] == Barrier.PASSING) {
                 if (opcode == Opcodes.INVOKESTATIC || name.equals("<init>")) {
@@ -48,6 +49,7 @@ record TouchBarriers(MethodVisitor code, int log) {
                 call("passing", OBJECT + OBJECT, "V");
             }
         }
+        // Load the arguments again, and apply the remaining barrier of each while it is on top of the stack.
         for (int i = 0; i < arguments.length; i++) {
             code.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), locals[i]);
             if (barriers[i + 1] == Barrier.CALLBACK) {
@@ -72,6 +74,7 @@ record TouchBarriers(MethodVisitor code, int log) {
         call("writing", OBJECT, "V");
     }
 
+    /** Writes the barrier before a cursor, such as an iterator, is read from a field. */
     void usingCursor() {
         call("usingCursor", "", "V");
     }

@@ -55,8 +55,8 @@ public final class WorkflowRewriter extends ClassVisitor {
      * Returns the rewritten class file; null if it needs no change.
      *
      * @param type the class before it was woven
-     * @param knownSteps the name and descriptor of each known step. A call of an abstract method with the same signature
-     *     may reach that step
+     * @param knownSteps the name and descriptor of each known step. A call of an abstract method with the same
+     *     signature may reach that step
      * @throws ClassFileException if it cannot be read, or becomes too large
      */
     public static byte @Nullable [] rewrite(

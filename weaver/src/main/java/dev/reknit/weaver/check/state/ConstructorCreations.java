@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ConstructorCreations extends MethodVisitor {
     private final ClassModel type;
     private final List<Creation> found;
-    /**
-     * The class of the object that was just constructed; null once a call, variable, field or null constant follows.
-     */
+    /** The class of the object that was just constructed; cleared by any other call, variable, field or null. */
     private @Nullable String created;
 
     /** The targets that a jump has named, and that are still ahead. While there is one, the code may be skipped. */
