@@ -116,8 +116,7 @@ final class LibraryClasses {
             return true;
         }
         if (homes.contains(origin)) {
-            // The application's own jar may bundle libraries, so a class there that needs its serialized form is
-            // exempt.
+            // The application's jar may bundle libraries, so a class there that needs its serialized form is exempt.
             return new Application(index, origin, /* prefix= */ null).weaves(type);
         }
         // A build cannot weave the classes of other modules and dependencies, but the agent can reach any jar.
