@@ -25,6 +25,9 @@ final class ReleaseSources {
     /** The resources that a library loads although no test names them. */
     private static final Pattern IMPLICIT = Pattern.compile("META-INF/.*|[^/]*\\.properties");
 
+    /** The module with the options of child JVMs. Like a POM, it decides only how the tests run. */
+    private static final String LAUNCHER = "scenarios/launcher/";
+
     private static final Set<String> JUNIT_TESTS =
             Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate");
 
@@ -118,6 +121,7 @@ final class ReleaseSources {
     /** Returns the tests that another checkout does not have in the same form, with the same fixtures and pages. */
     Set<JavaSource> testsChangedIn(Path current) throws IOException {
         Set<String> files = changed(testFiles, current);
+        files.removeIf(each -> each.startsWith(LAUNCHER));
         Set<String> changedPages = changed(pages, current);
         Set<JavaSource> changed = tests().stream()
                 .filter(test -> withFixtures(List.of(test)).stream()

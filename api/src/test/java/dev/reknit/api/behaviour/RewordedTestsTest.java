@@ -107,6 +107,14 @@ class RewordedTestsTest {
     }
 
     @Test
+    void changedLauncher_isNoEdit() throws IOException {
+        String launcher = "scenarios/launcher/src/main/java/q/Used.java";
+        write(released, launcher, "package q; class Used { String option = \"-Xint\"; }");
+        write(current, launcher, "package q; class Used { String option = \"-Xbatch\"; }");
+        assertThat(changedTests()).isEmpty();
+    }
+
+    @Test
     void longerNameThatWrapsItsLine_isNoEdit() throws IOException {
         edit(TESTS + "SumTest.java", "adds() throws", "sum_isThree()\n throws");
         edit(TESTS + "SumTest.java", "subtracts(int", "\n difference_isExact(\n int");

@@ -15,8 +15,9 @@ import java.util.List;
  * }</pre>
  */
 public final class ChildJvm {
-    /** Most children end before the second compiler or a concurrent collector pays. */
-    private static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    /** Most children end before the second compiler, early compilation or a concurrent collector pays. */
+    private static final List<String> SHORT_LIVED =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC");
 
     private final Path home;
     private final List<String> options = new ArrayList<>();
