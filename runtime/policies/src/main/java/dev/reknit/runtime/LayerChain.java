@@ -377,7 +377,7 @@ final class LayerChain {
 
     /**
      * Returns the time that is left of the retry's {@code callTimeout}, which must be set. The retry's layer supplies
-     * it as a {@link LongSupplier}, because this package must not refer to the package of a policy.
+     * it as a {@link LongSupplier}, because this package must not depend on that of the retry.
      */
     long callNanosLeft() {
         int retry = 0;
