@@ -54,7 +54,7 @@ final class InterimChanges {
         return reportedUpTo != INACTIVE && !isInJournaledCall();
     }
 
-    /** Returns whether the body of a command, or of a call that logs effects, is running. */
+    /** Returns whether the body of a command that hashes its written values, or of a call that logs effects, runs. */
     private boolean isInJournaledCall() {
         return log.isInRepeatable() || log.redo() != null;
     }

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code written} reports a write. The callback is {@code told}, or {@code sharedWritten} for a shared object.
  *   <li>{@code met} reports an <i>exposure</i>: code has obtained an untracked object, such as a date, and can change
- *       it unnoticed. The callback is {@code handedOut}. Collections call {@code met} through a filter, which is
- *       {@code handingOut} outside a scope, and {@code reading} within one.
+ *       it unnoticed. The callback is {@code handedOut}. For a single element, collections call {@code met}
+ *       through a filter, which is {@code handingOut} outside a scope, and {@code reading} within one.
  * </ul>
  *
  * <h2>Numbers, claims and marks</h2>
