@@ -292,8 +292,8 @@ public final class ConstructedObjects {
 
     private void skip(String savedClass) {
         skipped.add(savedClass);
-        loader.noteDiffersFromStored(); // The constructed object is in no checkpoint, so later changes cannot build
-        // on one.
+        // The constructed object is in no checkpoint, so later changes cannot build on one.
+        loader.noteDiffersFromStored();
     }
 
     // ---- findings

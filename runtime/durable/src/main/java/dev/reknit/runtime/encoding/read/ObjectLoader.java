@@ -243,7 +243,7 @@ public final class ObjectLoader implements ReadContext {
         return values;
     }
 
-    /** Admits the stored classes, and collects the {@link #namedValues} values if the state names any. */
+    /** Admits the stored classes, and collects the {@link #namedValues} if the state names any. */
     void prepare(Object durable) {
         types.admit(stored.classes());
         for (StoredClass each : stored.classes()) {

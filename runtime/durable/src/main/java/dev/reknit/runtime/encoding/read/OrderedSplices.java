@@ -109,8 +109,8 @@ final class OrderedSplices implements PieceTable.Observer {
             for (int i = 0; i < added.size(); i++) {
                 Object key = PatchEntries.checkedKey(collection, added.get(i));
                 if (collection instanceof Map<?, ?> map) {
-                    ((Map<@Nullable Object, @Nullable Object>) map)
-                            .put(key, added.get(++i)); // Keys and values alternate.
+                    // Keys and values alternate.
+                    ((Map<@Nullable Object, @Nullable Object>) map).put(key, added.get(++i));
                 } else {
                     ((Collection<@Nullable Object>) collection).add(key);
                 }
