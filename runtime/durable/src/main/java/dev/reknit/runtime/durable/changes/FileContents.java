@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does two steps of a checkpoint file for the {@link UnsavedState}: compares all untracked
- * {@linkplain dev.reknit.runtime.durable parts}, which completes the set of changes, and encodes those changes. The
- * caller holds the object's lock.
+ * Encodes a checkpoint file for the {@link UnsavedState}, and notes which {@linkplain dev.reknit.runtime.durable parts}
+ * of the file the journal lacks. The caller holds the object's lock.
  */
 final class FileContents {
     private final UnsavedState state;
@@ -21,37 +20,6 @@ final class FileContents {
         this.table = state.table();
         this.pending = state.pending();
         this.verifications = verifications;
-    }
-
-    /**
-     * Adds the untracked parts that differ from their fingerprints to the pending changes.
-     *
-     * @param logsFirst whether a journal record with the changes precedes the file
-     */
-    void compareUntracked(boolean logsFirst) {
-        if (table.compares()) { // The state has untracked parts.
-            table.takeOutdated(
-                    array -> { // Arrays without a valid fingerprint count as changed.
-                        pending.changed().changed(array);
-                        pending.markFileStale();
-                    });
-        }
-        boolean writesWholeState = pending.isFileStale() && !pending.changed().isKnown();
-        if (!writesWholeState || table.comparesLittle()) { // Skips a comparison that is both useless and expensive.
-            table.compare(
-                    each -> willBeWritten(each, logsFirst),
-                    state.watchList().lateChangeReporter().andThen(pending.found));
-        }
-    }
-
-    /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
-    private boolean willBeWritten(Object part, boolean logsFirst) {
-        if (!pending.isFileStale() || !pending.changed().isKnown()) {
-            return false;
-        }
-        // The record before a file omits the parts that are in the journal already, so those still need a comparison.
-        boolean isChanged = logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part);
-        return isChanged || pending.onlyInFile().has(part);
     }
 
     /** Implements {@link CheckpointView#encodeFile}. {@code foreign} is null outside of shared stores. */

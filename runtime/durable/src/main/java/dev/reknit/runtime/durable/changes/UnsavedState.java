@@ -542,8 +542,35 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         gatherOutsideWrites();
         verifications.verifyFile(/* bytes= */ Long.MAX_VALUE, pending.found); // Whatever finishFileStep has left.
         reflected.beforeFile(last); // The audit, if one is due.
-        new FileContents(this, verifications).compareUntracked(logsFirst);
+        compareUntracked(logsFirst);
         return pending.isFileStale();
+    }
+
+    /** Adds the untracked parts that differ from their fingerprints to the pending changes. */
+    private void compareUntracked(boolean logsFirst) {
+        if (table.compares()) { // The state has untracked parts.
+            table.takeOutdated(
+                    array -> { // Arrays without a valid fingerprint count as changed.
+                        pending.changed().changed(array);
+                        pending.markFileStale();
+                    });
+        }
+        boolean writesWholeState = pending.isFileStale() && !pending.changed().isKnown();
+        if (!writesWholeState || table.comparesLittle()) { // Skips a comparison that is both useless and expensive.
+            table.compare(
+                    each -> willBeWritten(each, logsFirst),
+                    watchList.lateChangeReporter().andThen(pending.found));
+        }
+    }
+
+    /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
+    private boolean willBeWritten(Object part, boolean logsFirst) {
+        if (!pending.isFileStale() || !pending.changed().isKnown()) {
+            return false;
+        }
+        // The record before a file omits the parts that are in the journal already, so those still need a comparison.
+        boolean isChanged = logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part);
+        return isChanged || pending.onlyInFile().has(part);
     }
 
     @Override
