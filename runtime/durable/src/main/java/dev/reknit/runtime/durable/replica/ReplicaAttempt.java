@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.redundancy.ReplicaPool.Round;
 import dev.reknit.runtime.state.Scope;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +9,7 @@ import org.jspecify.annotations.Nullable;
  * can still roll it back. The caller must then call either {@link #end} or {@link #rollBack}. Not thread-safe.
  */
 final class ReplicaAttempt {
-    private final ReplicaSet replicas;
-    private final ReplicaMethod method;
-    private final Round round;
+    private final ReplicaCall call;
     private final Replica replica;
     private final Scope scope;
     private @Nullable Object result;
@@ -20,22 +17,18 @@ final class ReplicaAttempt {
     private boolean isRejected;
     private boolean hasOutsideEffects;
 
-    private ReplicaAttempt(
-            ReplicaSet replicas, ReplicaMethod method, Round round, Replica replica, @Nullable Object[] arguments) {
-        this.replicas = replicas;
-        this.method = method;
-        this.round = round;
+    private ReplicaAttempt(ReplicaCall call, Replica replica, @Nullable Object[] arguments) {
+        this.call = call;
         this.replica = replica;
-        this.scope = method.attempts().open(replica.self(), arguments);
+        this.scope = call.method().attempts().open(replica.self(), arguments);
     }
 
     /** Opens a scope, runs the method on a replica, and keeps its result or exception. */
-    static ReplicaAttempt run(
-            ReplicaSet replicas, ReplicaMethod method, Round round, Replica replica, @Nullable Object[] arguments) {
-        ReplicaAttempt attempt = new ReplicaAttempt(replicas, method, round, replica, arguments);
+    static ReplicaAttempt run(ReplicaCall call, Replica replica, @Nullable Object[] arguments) {
+        ReplicaAttempt attempt = new ReplicaAttempt(call, replica, arguments);
         try {
-            attempt.result = replicas.invoke(replica, method, arguments);
-            attempt.failure = round.wrong(replica.number(), attempt.result); // Null if the result is acceptable.
+            attempt.result = call.replicas().invoke(replica, call.method(), arguments);
+            attempt.failure = call.round().wrong(replica.number(), attempt.result); // Null if the result is acceptable.
             attempt.isRejected = attempt.failure != null;
         } catch (Throwable thrown) {
             attempt.failure = thrown;
@@ -45,7 +38,7 @@ final class ReplicaAttempt {
 
     /** Returns whether the attempt commits: it has succeeded, or has thrown an exception that causes no rollback. */
     boolean keepsChanges() {
-        return failure == null || !(isRejected || method.restoring().matches(failure));
+        return failure == null || !(isRejected || call.method().restoring().matches(failure));
     }
 
     /**
@@ -53,7 +46,7 @@ final class ReplicaAttempt {
      * fails over on its exception.
      */
     boolean isFault() {
-        return failure != null && !keepsChanges() && (isRejected || round.leadsOn(failure));
+        return failure != null && !keepsChanges() && (isRejected || call.round().leadsOn(failure));
     }
 
     /** Commits or rolls back the attempt, as its outcome requires. */
@@ -64,7 +57,7 @@ final class ReplicaAttempt {
         }
         UnsavedState state = replica.place().unsaved();
         // A standby only repeats the primary's changes, so its commit must not count as a divergence from the others.
-        boolean isStandby = replica != replicas.primary();
+        boolean isStandby = replica != call.replicas().primary();
         state.drift().repeated(isStandby);
         scope.succeeded();
         state.drift().repeated(false);

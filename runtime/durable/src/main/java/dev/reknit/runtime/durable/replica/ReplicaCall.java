@@ -16,7 +16,6 @@ import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -398,10 +397,7 @@ final class ReplicaCall {
         List<Replica> voters = alignment.synchronizeStandbys(round, ejectedToo);
         // If arguments are parts of the state, each voter loads the primary's state, and gets its own such parts.
         StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
-        List<@Nullable Object[]> given = new ArrayList<>();
-        // Copy outside of the scope, because inside it the copies would count as changes of the primary.
-        UndoLog.apart(() -> voters.forEach(each -> given.add(image == null ? copies.copy() : each.load(image))));
-        return new ReplicaPoll(this, replicas, method, round, voters, given);
+        return new ReplicaPoll(this, voters, copies, image);
     }
 
     // ---- attempts
@@ -415,7 +411,7 @@ final class ReplicaCall {
         drift().leads(true);
         // The time and randomness are recorded only if a hot standby or a replay will need them.
         try (SameInputs.Use ignored = replicas.isHot() || inputs.isJournaled() ? inputs.lead() : () -> {}) {
-            ReplicaAttempt attempt = ReplicaAttempt.run(replicas, method, round, replicas.primary(), given);
+            ReplicaAttempt attempt = ReplicaAttempt.run(this, replicas.primary(), given);
             if (replicas.isHot() && (reentered || alignment.hasChangedOthers(undoStart))) {
                 attempt.noteOutsideEffects();
             }
@@ -428,8 +424,20 @@ final class ReplicaCall {
     /** Runs the call on a standby, with the primary's time and randomness. The caller ends the attempt. */
     ReplicaAttempt runOnStandby(Replica standby, @Nullable Object[] given) {
         try (SameInputs.Use ignored = inputs.follow(standby.place().journal(), log.unit() != null)) {
-            return ReplicaAttempt.run(replicas, method, round, standby, given);
+            return ReplicaAttempt.run(this, standby, given);
         }
+    }
+
+    ReplicaSet replicas() {
+        return replicas;
+    }
+
+    ReplicaMethod method() {
+        return method;
+    }
+
+    Round round() {
+        return round;
     }
 
     private long now() {

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.ResultRejectedException;
-import dev.reknit.runtime.redundancy.ReplicaPool.Round;
+import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,13 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaPoll {
     private final ReplicaCall call;
-    private final ReplicaSet replicas;
-    private final ReplicaMethod method;
-    private final Round round;
     private final List<Replica> voters;
 
     /** The arguments for each voter, at its index in {@link #voters}. */
-    private final List<@Nullable Object[]> arguments;
+    private final List<@Nullable Object[]> arguments = new ArrayList<>();
 
     /** The attempt of the primary, followed by those of the voters that have run. */
     private final List<ReplicaAttempt> attempts = new ArrayList<>();
@@ -34,19 +32,17 @@ final class ReplicaPoll {
     /** The failure that prevented counting the votes. */
     private @Nullable Throwable countingFailure;
 
-    ReplicaPoll(
-            ReplicaCall call,
-            ReplicaSet replicas,
-            ReplicaMethod method,
-            Round round,
-            List<Replica> voters,
-            List<@Nullable Object[]> arguments) {
+    /**
+     * Gives each voter its own arguments.
+     *
+     * @param image the primary's state with the arguments, if they refer to it; otherwise null
+     */
+    ReplicaPoll(ReplicaCall call, List<Replica> voters, ReplicaArguments copies, @Nullable StateImage image) {
         this.call = call;
-        this.replicas = replicas;
-        this.method = method;
-        this.round = round;
         this.voters = voters;
-        this.arguments = arguments;
+        // Copy outside of the scope, because inside it the copies would count as changes of the primary.
+        UndoLog.apart(
+                () -> this.voters.forEach(each -> arguments.add(image == null ? copies.copy() : each.load(image))));
     }
 
     List<Replica> voters() {
@@ -67,8 +63,9 @@ final class ReplicaPoll {
         attempts.add(open);
         try {
             if (next < voters.size()) {
-                Replica voter = voters.get(next);
-                voter.apart(() -> runVotersWithin(call.runOnStandby(voter, arguments.get(next)), next + 1));
+                voters.get(next)
+                        .apart(() ->
+                                runVotersWithin(call.runOnStandby(voters.get(next), arguments.get(next)), next + 1));
             } else {
                 count();
             }
@@ -77,28 +74,28 @@ final class ReplicaPoll {
             voters.forEach(Replica::fallBehind);
         }
         // Each attempt ends normally only if the primary is in the majority; otherwise all are rolled back.
-        if (countingFailure == null && majority.get(replicas.primary().number())) {
+        if (countingFailure == null && majority.get(call.replicas().primary().number())) {
             open.end();
         } else {
             open.rollBack(new ResultRejectedException(
-                    method.guarded().site() + ": the primary has no majority", open.result()));
+                    call.method().guarded().site() + ": the primary has no majority", open.result()));
         }
     }
 
     private void count() throws Throwable {
         for (ReplicaAttempt each : attempts) {
             if (each.isRejected()) {
-                round.failed(each.replica().number(), Objects.requireNonNull(each.failure()));
+                call.round().failed(each.replica().number(), Objects.requireNonNull(each.failure()));
             } else {
-                round.vote(each.replica().number(), each.result(), each.failure());
+                call.round().vote(each.replica().number(), each.result(), each.failure());
             }
         }
-        majority = round.majority();
+        majority = call.round().majority();
     }
 
     /** Reports the result of the vote to the pool, and marks the outvoted standbys as behind. */
     void judge() {
-        round.judge(majority);
+        call.round().judge(majority);
         voters.stream().filter(each -> !majority.get(each.number())).forEach(Replica::fallBehind);
     }
 }
