@@ -248,8 +248,7 @@ public final class MemberAccesses extends MethodVisitor {
     public void visitLabel(Label label) {
         visitedLabels.add(label);
         // At a jump target or a handler, continue with the stack height that was recorded for it. If that is greater,
-        // the
-        // negative number of popped slots raises the height.
+        // the negative number of popped slots raises the height.
         adjustStack(height - heightsAtTargets.getOrDefault(label, height), 0);
     }
 }

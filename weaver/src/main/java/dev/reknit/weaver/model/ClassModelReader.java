@@ -231,8 +231,8 @@ public final class ClassModelReader extends ClassVisitor {
                 effects,
                 callerQuestions));
         // From the inside out, the visitors find the one call to which the method only delegates, the inputs that a
-        // journal cannot record, and the lookups of the caller. GivenValues tells whether a field is assigned a
-        // parameter.
+        // journal cannot record, and the lookups of the caller.
+        // GivenValues tells whether a field is assigned a parameter.
         MethodVisitor code = new CallerQuestions(callerQuestions, new Unrecorded(unrecorded, new PassedOn(passedOn)));
         GivenValues values = new GivenValues(descriptor, new Effects(effects, owner, code));
         return new MethodVisitor(api, values) {

@@ -82,8 +82,9 @@ public final class Selection {
     /** The class's {@code @Redundant}; null if it has none, that annotation has an error, or it is not durable. */
     private @Nullable Applied replicas;
     /**
-     * Whether the journal holds the calls or their effects; null for a class without {@code @Checkpointed}. The value
-     * is immutable, so {@link #validate} replaces it to add the replay hazards of each method.
+     * Whether the journal holds the calls or their effects; null if the class has no {@code @Checkpointed}, or that
+     * annotation fails its first checks. The value is immutable, so {@link #validate} replaces it to add the replay
+     * hazards of each method.
      */
     private @Nullable JournalChoice journal;
 

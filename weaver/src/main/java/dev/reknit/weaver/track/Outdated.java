@@ -96,9 +96,12 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 continue;
             }
             List<String> transients = UnwovenClasses.savedTransients(part, index);
+            if (transients.isEmpty() || isDependency(part)) {
+                continue;
+            }
             // Outside of atomic calls, the runtime skips the transient fields of classes in the application's packages.
             boolean areTransientsSkipped = !isAtomic && sharesPackagePrefix(part);
-            if (!transients.isEmpty() && !isDependency(part) && !areTransientsSkipped && isLibrary.test(each)) {
+            if (!areTransientsSkipped && isLibrary.test(each)) {
                 found.add(transientsAreState(part, transients));
             }
         }

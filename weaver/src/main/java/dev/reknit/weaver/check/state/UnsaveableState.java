@@ -50,8 +50,8 @@ public final class UnsaveableState extends MethodVisitor {
     /**
      * Returns the fields that cannot be saved even if their class is woven, because of their type or their lambda.
      *
-     * @param isDurable whether the class is the durable object's own. Recovery runs the constructor of that object,
-     *     which recreates all its fields; for a part, it can only run simple initializers.
+     * @param isDurable whether the class is the durable class or one of its superclasses. Recovery runs the constructor
+     *     of a durable object, which recreates all its fields; for a part, it can only run simple initializers.
      */
     public static Set<String> fieldsOf(ClassModel type, boolean isDurable, ClassIndex index) {
         Predicate<String> isRecreated =

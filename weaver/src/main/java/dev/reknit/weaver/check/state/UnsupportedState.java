@@ -147,8 +147,7 @@ public record UnsupportedState(
             String problem = setTo + ", which extends " + base + " and inherits its state, so it cannot be saved";
             return report.inField(type, creation.field(), problem, Remedies.forSubclassOf(base));
         }
-        // A local class with any other superclass may inherit a library's serialized form, which only the runtime
-        // judges.
+        // With any other superclass, a local class may inherit a library's serialized form, so the runtime decides.
         boolean extendsJdkClassDirectly = classes.size() == 1;
         if (value.local() && extendsJdkClassDirectly && (value.access() & Opcodes.ACC_RECORD) == 0) {
             String problem = setTo + ", a local or anonymous class, whose name is not stable, so it cannot be saved";
