@@ -119,11 +119,19 @@ public abstract class CallJournal implements JournalMode {
     /** As {@link #flush}, after saving the referred objects. */
     public abstract void save();
 
-    /** Commits the whole state and waits until it is durable, so that recovery skips all earlier records. */
-    public final void commitWholeState() {
+    /**
+     * Commits the whole state and waits until it is durable, so that recovery skips all earlier records.
+     *
+     * @param savesReferred whether to save the referred objects first; otherwise the caller must save them
+     */
+    public final void commitWholeState(boolean savesReferred) {
         unsaved.pending().replaced();
         try {
-            flush();
+            if (savesReferred) {
+                save();
+            } else {
+                flush();
+            }
             awaitDurable();
         } catch (StateCaptureException unsaveable) {
             // The earlier records stay in effect, and journaled calls fail with this reason.

@@ -140,7 +140,7 @@ public final class DurableObject {
         // Committing the whole state ensures that the initializers of added fields never run again, and that the
         // commands of an earlier journal mode are never replayed again.
         if (hasInitializedFields || (recovery.hasReplayed() && !calls.replaysCalls())) {
-            calls.commitWholeState();
+            calls.commitWholeState(/* savesReferred= */ true);
         }
     }
 

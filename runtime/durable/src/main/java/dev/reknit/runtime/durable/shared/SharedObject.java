@@ -364,7 +364,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             return !lock.isHeldByCurrentThread()
                     && lockedWithin(REFERENCE_WAIT_NANOS, () -> {
                         if (copy.durable().calls().isOnlyConstructed()) {
-                            copy.durable().calls().commitWholeState();
+                            copy.durable().calls().commitWholeState(/* savesReferred= */ false);
                         }
                         return true;
                     });
