@@ -51,7 +51,15 @@ final class AlternateMethods {
     }
 
     /**
-     * Returns an invoker that runs an alternate under the guarded method's state annotation, where that applies.
+     * Returns an invoker that runs an alternate in the scope that it needs. The first of these cases applies:
+     *
+     * <ol>
+     *   <li>The alternate may run on another thread, or is atomic itself: no scope.
+     *   <li>The guarded method is <i>durable</i> (atomic or journaled), and the alternate has no state annotation: the
+     *       durable scope of the guarded method.
+     *   <li>The guarded method is checkpointed and not atomic: its checkpoint scope.
+     *   <li>Otherwise: no scope.
+     * </ol>
      *
      * @param plain calls the alternate without a scope
      */
@@ -66,21 +74,20 @@ final class AlternateMethods {
         if (ofAlternate.annotation(Atomic.class) != null) {
             return guarded.annotation(Checkpointed.class) == null ? plain : notingCommit(plain, method);
         }
-        // A durable method lends its scope to an alternate that has no state annotation.
         boolean atomic = guarded.annotation(Atomic.class) != null;
         boolean durable = atomic || guarded.annotation(Journaled.class) != null;
         if (durable
                 && ofAlternate.annotation(Journaled.class) == null
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
+            // An alternate that uses no mutable state can answer even if the locks are not available.
             return guarded.declared().needsLocks(alternate)
                     ? durableScope().around(lookup, method, plain)
                     : durableScope().aroundLockFree(lookup, method, plain);
         }
-        // Only a method that is checkpointed and not atomic still has a scope to lend.
         if (atomic || guarded.annotation(Checkpointed.class) == null) {
             return plain;
         }
-        // A checkpointed method gets its scope from the state module, which is loaded by name.
+        // The state module depends on this one, so its scope is loaded by name.
         return Parts.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
     }
 
@@ -97,10 +104,10 @@ final class AlternateMethods {
     }
 
     /** Records that the alternate has committed changes, which a timeout checks before it discards a late result. */
-    private static Invoker notingCommit(Invoker plain, Method guarded) {
+    private static Invoker notingCommit(Invoker plain, Method method) {
         return (self, arguments) -> {
             Object result = plain.invoke(self, arguments);
-            KeptChanges.add(guarded);
+            KeptChanges.add(method);
             return result;
         };
     }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Makes the attempts of one {@link Run}, once its layers have admitted them. For each attempt, a driver calls
  * {@link #begin}, then {@link #next} for a blocking call or {@link #start} for an asynchronous one, and {@link #ended}
  * when the run has the attempt's outcome.
+ *
+ * <p>Each attempt has a <i>mark</i>, which counts the non-idempotent calls within it; see {@link Repeats}.
  */
 final class AttemptRunner {
     private final Run run;
@@ -22,10 +24,10 @@ final class AttemptRunner {
     private @Nullable Invoker alternate;
 
     /** The arguments that can be read only once; null if there are none, or {@link #prepare} has not run. */
-    private @Nullable Inputs inputs;
+    private @Nullable Inputs readOnceArguments;
 
     /** The binding of {@link MarkedAttempt#begin}, while the woven method makes an attempt on the caller's thread. */
-    private AttemptMark.@Nullable Binding marked;
+    private AttemptMark.@Nullable Binding wovenAttempt;
 
     /** The events of attempts; null unless a listener or tracer needs them. */
     private @Nullable AttemptEvents events;
@@ -35,13 +37,17 @@ final class AttemptRunner {
         this.body = body;
     }
 
-    /** Prepares the arguments and marks before the first attempt, so that further attempts are possible. */
+    /**
+     * Prepares a call that has left the fast path before its first attempt: discards the mark of that attempt, and
+     * makes read-once arguments usable for further attempts where possible.
+     */
     void prepare() {
         Guarded method = run.method();
         run.repeats().discardFirstAttempt();
         if (method.readsOnce()) {
-            inputs = Inputs.of(method.method().getParameterTypes(), run.arguments(), body == null && method.hasBody());
-            run.replaceArguments(inputs.given());
+            readOnceArguments =
+                    Inputs.of(method.method().getParameterTypes(), run.arguments(), body == null && method.hasBody());
+            run.replaceArguments(readOnceArguments.given());
         }
     }
 
@@ -55,12 +61,12 @@ final class AttemptRunner {
     }
 
     /**
-     * Records whether the caller's thread makes another attempt of this call, or is finished with the call. Code within
-     * the attempt then finds the call's {@link CallMemory}, and its events get the call's number.
+     * Records whether a blocking call occupies the caller's thread for another attempt, or is finished with it. While
+     * it does, code on the thread finds the call's {@link CallMemory}, and its events get the call's number.
      */
-    void occupyThread(boolean again) {
-        Run unused = CallMemory.attempting(again ? run : null);
-        if (run.isNumbered() && again) {
+    void occupyThread(boolean occupied) {
+        Run unused = CallMemory.swapAttempting(occupied ? run : null);
+        if (run.isNumbered() && occupied) {
             CallNumbers.enter(run);
         } else if (run.isNumbered()) {
             CallNumbers.leave(run);
@@ -70,14 +76,15 @@ final class AttemptRunner {
     /** Returns the invoker of the next blocking attempt; null if the woven method is to run its body itself. */
     @Nullable
     Invoker next() {
+        // A layer may run the attempt on another thread, so the mark is bound inside the layers.
         MarkedAttempt plain = new MarkedAttempt(alternate);
         Invoker attempt = run.layers().within(plain);
         // The woven method can run the body only if no layer wraps it, and its target and arguments are unchanged.
-        if (attempt != plain || alternate != null || (inputs != null && inputs.isReplaced())) {
+        if (attempt != plain || alternate != null || (readOnceArguments != null && readOnceArguments.isReplaced())) {
             return attempt;
         }
         try {
-            marked = plain.begin();
+            wovenAttempt = plain.begin();
             return null;
         } catch (RefusedCallException rejection) {
             // Another attempt has started a non-idempotent call. The rejection becomes the outcome of this one.
@@ -91,7 +98,7 @@ final class AttemptRunner {
     @Nullable
     Object start() throws Throwable {
         try (Environment.Binding ignored = run.layers().deadline().bind()) {
-            return run.layers().started(makeAttempt());
+            return run.layers().started(startAttempt());
         }
     }
 
@@ -100,33 +107,34 @@ final class AttemptRunner {
      * Layer#started}.
      */
     @Nullable
-    Object again() throws Throwable {
+    Object startCopy() throws Throwable {
         try (Environment.Binding ignored = run.layers().deadline().bind()) {
-            return makeAttempt();
+            return startAttempt();
         }
     }
 
-    private @Nullable Object makeAttempt() throws Throwable {
+    private @Nullable Object startAttempt() throws Throwable {
         Invoker plain = alternate == null ? this::invokeBody : alternate;
+        // Unlike in next(), the mark encloses everything, because starting the result's work is part of the attempt.
         try (AttemptMark.Binding ignored = new MarkedAttempt(/* target= */ null).begin()) {
             return run.staged(run.layers().within(plain).invoke(run.self(), run.arguments()));
         }
     }
 
     private @Nullable Object invokeBody(@Nullable Object target, @Nullable Object[] given) throws Throwable {
-        Run before = CallMemory.attempting(run);
+        Run before = CallMemory.swapAttempting(run);
         try {
             return body == null ? run.method().body().invoke(target, given) : body.make();
         } finally {
-            Run unused = CallMemory.attempting(before);
+            Run unused = CallMemory.swapAttempting(before);
         }
     }
 
     /** Ends the attempt on this thread, and publishes its outcome if its start was published. */
     void ended() {
-        if (marked != null) {
-            marked.close();
-            marked = null;
+        if (wovenAttempt != null) {
+            wovenAttempt.close();
+            wovenAttempt = null;
         }
         if (events != null) {
             events.ended();
@@ -135,15 +143,15 @@ final class AttemptRunner {
 
     /** Records that the running attempt was abandoned, and may still read the arguments. */
     void abandoned() {
-        if (inputs != null) {
-            inputs.leave();
+        if (readOnceArguments != null) {
+            readOnceArguments.leave();
         }
     }
 
     /** See {@link Run#rewind}. */
     @Nullable
     String rewind() {
-        return inputs == null ? null : inputs.rewind();
+        return readOnceArguments == null ? null : readOnceArguments.rewind();
     }
 
     /** See {@link Run#attempt}. */
@@ -164,7 +172,7 @@ final class AttemptRunner {
         /** The invoker to call; null to call the method's body. */
         private final @Nullable Invoker target;
 
-        private final AdmittedAttempt[] admitted = run.layers().admissions();
+        private final AdmittedAttempt[] admitted = run.layers().admittedAttempts();
 
         MarkedAttempt(@Nullable Invoker target) {
             this.target = target;

@@ -22,10 +22,14 @@ final class AttemptStages {
     /** Finds the work that continues after an attempt's value; null if no work ever continues. */
     private @Nullable Function<Object, @Nullable CompletableFuture<?>> restFinder;
 
+    /** The stage that the caller holds; null until {@link #callerHolds}. */
     private @Nullable GuardedStage callersStage;
 
-    /** The {@linkplain DependentStage#origin origin} of the stage of the last attempt. */
-    private @Nullable Object attemptOrigin;
+    /**
+     * If the last attempt returned the stage of another guarded call, or one that depends on it, that call's
+     * {@link #stageToken}; otherwise null.
+     */
+    private @Nullable Object attemptToken;
 
     AttemptStages(Run run, Way way) {
         this.run = run;
@@ -46,16 +50,17 @@ final class AttemptStages {
     /** Starts the work of a result and returns its stage. Returns a plain result unchanged. */
     @Nullable
     Object start(@Nullable Object result) {
-        attemptOrigin = DependentStage.origin(result);
+        attemptToken = DependentStage.origin(result);
         Object stage;
-        // A pool has already left its attempt, but the work that starts here still belongs to that attempt.
+        // A pool (a redundant field) has already left its attempt. The work that starts here still belongs to that
+        // attempt, so it runs with the attempt's mark, which counts nested non-idempotent calls.
         try (AttemptMark.Binding ignored = run.repeats().continueMemberAttempt()) {
             Object followed = copyIfNeeded(result);
             stage = FutureStage.of(starter == null ? followed : starter.apply(followed), run.environment());
         }
         // The caller's get() must report a failure in the same way as the attempt's own future.
         if (callersStage != null && stage instanceof FutureStage future) {
-            callersStage.watches(future);
+            callersStage.recordFuture(future);
         }
         return stage;
     }
@@ -66,6 +71,7 @@ final class AttemptStages {
         if (!(result instanceof CompletableFuture<?> future) || !needsCopy(future, work)) {
             return result;
         }
+        // The policies cancel only the copy. The original may still yield a value to close, and keeps the permit.
         var unused = future.thenAccept(run::track);
         if (work != null) {
             work.add(future);
@@ -94,12 +100,12 @@ final class AttemptStages {
 
     /** Returns the token that identifies this call in the caller's stage and its dependents; null without a stage. */
     @Nullable
-    Object origin() {
+    Object stageToken() {
         return DependentStage.origin(callersStage);
     }
 
     /** Returns whether the last attempt returned the stage of the call with a token, or one that depends on it. */
-    boolean follows(@Nullable Object call) {
-        return call != null && call == attemptOrigin;
+    boolean hasReturnedStageOf(@Nullable Object token) {
+        return token != null && token == attemptToken;
     }
 }

@@ -41,7 +41,7 @@ final class CallDriver {
         while (true) {
             switch (step) {
                 case DONE -> {
-                    run.attempts().occupyThread(/* again= */ false);
+                    run.attempts().occupyThread(/* occupied= */ false);
                     Throwable failure = run.failure();
                     if (failure != null) {
                         throw failure;
@@ -49,14 +49,14 @@ final class CallDriver {
                     return run;
                 }
                 case WAIT -> {
-                    run.attempts().occupyThread(/* again= */ true);
+                    run.attempts().occupyThread(/* occupied= */ true);
                     step = waitFor(run);
                 }
                 case ADMISSION -> step = admission(layers);
                 case AWAIT -> step = layers.settle();
                 case ATTEMPT -> {
                     run.attempts().begin();
-                    run.attempts().occupyThread(/* again= */ true);
+                    run.attempts().occupyThread(/* occupied= */ true);
                     Invoker attempt = run.attempts().next();
                     if (attempt == null) {
                         return run; // The woven method runs its body.
@@ -92,7 +92,7 @@ final class CallDriver {
      * but if one does so for a blocking call, the caller waits for that stage.
      */
     private static Step admission(LayerChain layers) {
-        CompletableFuture<?> admission = layers.admission().toCompletableFuture();
+        CompletableFuture<?> admission = layers.pendingAdmission().toCompletableFuture();
         try {
             admission.get();
         } catch (ExecutionException failed) {

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class CallMemory {
-    private static final ThreadLocal<@Nullable Remainder> LEFT = Unloading.threadLocal();
+    /** What the latest attempt on this thread has left; {@link #recall} moves it to the run. */
+    private static final ThreadLocal<@Nullable Remainder> REMAINDER = Unloading.threadLocal();
+
+    /** The run whose attempt this thread is making; null in a first attempt, unless another call encloses it. */
     private static final ThreadLocal<@Nullable Run> ATTEMPTING = new ThreadLocal<>();
 
     private final @Nullable Object self;
@@ -59,8 +62,8 @@ public final class CallMemory {
 
     /** Returns whether the next attempt of a run continues the call that has ended with a failure. */
     public static boolean isRemembered(Run run, Throwable failure) {
-        Remainder left = LEFT.get();
-        return run.memory().content != null || (left != null && left.isOf(run.memory(), failure));
+        Remainder remainder = REMAINDER.get();
+        return run.memory().content != null || (remainder != null && remainder.isOf(run.memory(), failure));
     }
 
     /** Returns the content that an earlier attempt has left, or null. */
@@ -71,43 +74,43 @@ public final class CallMemory {
     /** Leaves content for the next attempt, on this thread or another. */
     public void leave(Object content) {
         this.content = content;
-        LEFT.set(new Remainder(new WeakReference<>(self), method, content, /* thrown= */ null));
+        REMAINDER.set(new Remainder(new WeakReference<>(self), method, content, /* thrown= */ null));
     }
 
     /** Notes that the attempt ends with a failure, and that the next one continues the same call. */
     public void threw(Throwable failure) {
-        Object left = content;
-        if (left != null) {
-            LEFT.set(new Remainder(new WeakReference<>(self), method, left, new WeakReference<>(failure)));
+        Object known = content;
+        if (known != null) {
+            REMAINDER.set(new Remainder(new WeakReference<>(self), method, known, new WeakReference<>(failure)));
         }
     }
 
     /** Notes that the call has changed nothing, so that the next attempt is a new call. */
     public void clear() {
         content = null;
-        if (LEFT.get() != null) {
-            LEFT.remove();
+        if (REMAINDER.get() != null) {
+            REMAINDER.remove();
         }
     }
 
     /**
-     * Takes over the content that the first attempt has left in this thread's thread local. If a policy rejected that
-     * attempt, any content found there belongs to an earlier call, and is discarded.
+     * Takes over the content that the first attempt has left in the thread local; the driver calls it once the run
+     * exists. If a policy rejected that attempt, any content found there belongs to an earlier call, and is discarded.
      *
      * @param failure the failure of the attempt; null if the attempt returned
      */
     void recall(@Nullable Throwable failure) {
-        Remainder left = LEFT.get();
-        if (left != null) {
-            LEFT.remove();
-            if (left.isOf(this, failure)) {
-                content = left.content;
+        Remainder remainder = REMAINDER.get();
+        if (remainder != null) {
+            REMAINDER.remove();
+            if (remainder.isOf(this, failure)) {
+                content = remainder.content;
             }
         }
     }
 
     /** Sets the run whose attempts this thread makes from now on, or null for none. Returns the previous run. */
-    static @Nullable Run attempting(@Nullable Run run) {
+    static @Nullable Run swapAttempting(@Nullable Run run) {
         Run before = ATTEMPTING.get();
         if (run != before) {
             ATTEMPTING.set(run);

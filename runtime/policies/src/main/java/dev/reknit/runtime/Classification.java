@@ -60,8 +60,8 @@ public final class Classification {
     // classifier or predicate has a verdict for it. "self" is the receiver of the call, on which the predicates run.
     //
     // A failure can contain other outcomes, and each question examines those that matter to it:
-    // - Causes.of(): the failure and its causes, outermost first.
-    // - Causes.members(): if a pool is exhausted, the failures of the instances that it has tried.
+    // - Causes.of(): the failure and its causes, outermost first. An exhausted pool is always the last of them.
+    // - Causes.members(): if a pool (a redundant field) is exhausted, the failures of the instances that it has tried.
     // - Causes.retriedBefore(): if a circuit breaker has rejected a retry, the failures of the earlier attempts.
     // - ResultRejectedException.result(): a result that was classified as failed.
 
@@ -73,10 +73,10 @@ public final class Classification {
     private final @Nullable OutcomePredicate retryIf;
 
     /** The exceptions in {@link Retry#answers}, held as the exclusions of a matcher; null if there are none. */
-    private final @Nullable FailureMatcher answers;
+    private final @Nullable FailureMatcher listedAnswers;
 
     /** Whether exception lists are matched against the whole cause chain; see {@link Classify#causes}. */
-    private final boolean causes;
+    private final boolean matchesCauses;
 
     private final boolean closesDiscarded;
     private final boolean inspectsResults;
@@ -96,14 +96,14 @@ public final class Classification {
     private final Effect effect;
 
     /** The names of the unreadable result types that were reported. */
-    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
+    private final Set<String> reportedUnreadable = ConcurrentHashMap.newKeySet();
 
     private Classification() {
         classifiers = new Classifier[0];
         failIf = null;
         retryIf = null;
-        answers = null;
-        causes = false;
+        listedAnswers = null;
+        matchesCauses = false;
         closesDiscarded = true;
         inspectsResults = false;
         maxRetryAfter = Duration.ofMinutes(1); // the default of maxRetryAfter
@@ -125,10 +125,10 @@ public final class Classification {
                 Arrays.stream(classify.value()).map(Classification::create).toArray(Classifier[]::new);
         failIf = OutcomePredicate.of(method, "failIf", classify.failIf());
         retryIf = OutcomePredicate.of(method, "retryIf", classify.retryIf());
-        answers = retryWithAnswers == null
+        listedAnswers = retryWithAnswers == null
                 ? null
                 : new FailureMatcher(retryWithAnswers.retryOn(), retryWithAnswers.answers());
-        causes = classify.causes();
+        matchesCauses = classify.causes();
         closesDiscarded = classify.closeDiscarded();
         maxRetryAfter = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
         idempotent = declared == null ? null : declared.value();
@@ -167,6 +167,7 @@ public final class Classification {
                 retryWithAnswers);
     }
 
+    /** Returns the container's instance of a classifier, or else a new one. */
     private static Classifier create(Class<? extends Classifier> type) {
         Object bean = Environment.instances().find(type);
         if (bean != null) {
@@ -185,21 +186,25 @@ public final class Classification {
         }
     }
 
-    /** A non-idempotent call marks its enclosing calls. Without a declaration, a classifier may decide per call. */
+    /**
+     * Decides whether calls keep their enclosing calls from being repeated. That holds for a call that is declared not
+     * idempotent; without a declaration, a classifier may decide per call.
+     */
     private static Effect effectOf(@Nullable Boolean idempotent, Classifier[] classifiers) {
         if (idempotent != null) {
             return idempotent ? Effect.NONE : Effect.MARKS;
         }
-        boolean decidedPerCall =
-                Arrays.stream(classifiers).anyMatch(each -> overrides(each, "isIdempotent", Method.class, List.class));
+        boolean decidedPerCall = Arrays.stream(classifiers)
+                .anyMatch(each -> overridesDefault(each, "isIdempotent", Method.class, List.class));
         return decidedPerCall ? Effect.DEPENDS : Effect.NONE;
     }
 
     private static boolean classifiesResults(Classifier classifier, Class<?> value) {
-        return overrides(classifier, "classifyResult", Object.class) && classifier.inspects(value);
+        return overridesDefault(classifier, "classifyResult", Object.class) && classifier.inspects(value);
     }
 
-    private static boolean overrides(Classifier classifier, String method, Class<?>... parameters) {
+    /** Returns whether a classifier overrides a default method of its interface; true if that is unknown. */
+    private static boolean overridesDefault(Classifier classifier, String method, Class<?>... parameters) {
         try {
             return classifier.getClass().getMethod(method, parameters).getDeclaringClass() != Classifier.class;
         } catch (NoSuchMethodException obfuscated) {
@@ -219,7 +224,7 @@ public final class Classification {
     /** Classifies the failure if there is one, and otherwise the result. */
     public Verdict verdict(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure != null) {
-            boolean isListedAsAnswer = answers != null && excludes(answers, failure);
+            boolean isListedAsAnswer = listedAnswers != null && excludes(listedAnswers, failure);
             return isListedAsAnswer ? Verdict.ANSWER : ofFailure(self, failure);
         }
         Verdict verdict = inspectsResults && result != null ? recognize(self, result, /* thrown= */ false) : null;
@@ -394,16 +399,17 @@ public final class Classification {
 
     /** Applies the results of {@code failIf} and {@code retryIf} to a verdict; null stands for no result. */
     private static Verdict applyPredicates(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
-        boolean failure = fails == null ? base.failure() : fails;
-        boolean retried = retries == null ? failure : retries;
+        boolean isFailure = fails == null ? base.failure() : fails;
+        boolean retried = retries == null ? isFailure : retries;
         if (!retried) {
-            return failure ? Verdict.PERMANENT : Verdict.ANSWER;
+            return isFailure ? Verdict.PERMANENT : Verdict.ANSWER;
         }
-        return new Verdict(failure, base.repeat() == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : base.repeat(), base.delay());
+        return new Verdict(
+                isFailure, base.repeat() == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : base.repeat(), base.delay());
     }
 
     private void reportIfUnreadable(Class<?> result) {
-        if (HttpMessages.isUnreadable(result) && unreadable.add(result.getName())) {
+        if (HttpMessages.isUnreadable(result) && reportedUnreadable.add(result.getName())) {
             Environment.current().publish(RuntimeCode.RESULT_NOT_READABLE.with(site, result.getName()));
         }
     }
@@ -585,9 +591,9 @@ public final class Classification {
     // ---- doubts about a verdict of "not executed", which Repeats must resolve before it repeats a call
 
     /**
-     * Returns the cause chains of the failures to connect that an executed request may have preceded. A client that
-     * follows redirects or retries by itself may have failed at its second connection. A declaration, a classifier or
-     * the type of the exception can rule that out.
+     * Finds the failures to connect that do not prove that nothing was sent, and returns their cause chains. A client
+     * that follows redirects or retries by itself may have failed at its second connection. A declaration, a classifier
+     * or the type of the exception can rule that out.
      */
     List<List<Throwable>> unconfirmedConnections(@Nullable Object self, Throwable failure) {
         List<List<Throwable>> found = new ArrayList<>();
@@ -640,10 +646,10 @@ public final class Classification {
      * are matched.
      */
     public boolean matches(FailureMatcher lists, Throwable failure) {
-        if (!causes && !Causes.isExhaustedPool(failure)) {
+        if (!matchesCauses && !Causes.isExhaustedPool(failure)) {
             return lists.matches(failure);
         }
-        List<Throwable> chain = causes ? Causes.of(failure) : List.of(failure);
+        List<Throwable> chain = matchesCauses ? Causes.of(failure) : List.of(failure);
         // The policy lists the exception of an exhausted pool itself, so the failures of the members are not examined.
         if (lists.lists(AllInstancesFailedException.class) && lists.matches(chain.get(chain.size() - 1))) {
             return chain.stream().noneMatch(lists::excludes);
@@ -659,7 +665,7 @@ public final class Classification {
 
     /** Returns whether a policy's list of exclusions, such as {@code skipOn}, selects a failure. */
     public boolean excludes(FailureMatcher lists, Throwable failure) {
-        for (Throwable each : causes ? Causes.of(failure) : List.of(failure)) {
+        for (Throwable each : matchesCauses ? Causes.of(failure) : List.of(failure)) {
             List<Throwable> members = Causes.members(each);
             if (lists.excludes(each)
                     || (!members.isEmpty() && members.stream().allMatch(one -> excludes(lists, one)))) {
@@ -685,7 +691,7 @@ public final class Classification {
 
     /** Returns the exceptions by which a failure can be selected, outermost first. */
     public List<Throwable> candidates(Throwable failure) {
-        List<Throwable> found = new ArrayList<>(causes ? Causes.of(failure) : List.of(failure));
+        List<Throwable> found = new ArrayList<>(matchesCauses ? Causes.of(failure) : List.of(failure));
         Causes.members(found.get(found.size() - 1)).forEach(each -> found.addAll(candidates(each)));
         return found;
     }

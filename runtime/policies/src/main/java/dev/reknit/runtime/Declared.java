@@ -38,7 +38,7 @@ public final class Declared {
     // - A "call policy" acts on calls, like @Retry. A "state policy" is one of STATE_POLICIES. A "modifier" adds no
     //   policy, but changes how policies act: @Configured and the QUALIFIERS.
     // - A "place" is a method or type from which the method may get an annotation.
-    // - An attribute is "explicit" if it is written in the code or in a rule, even with its default value.
+    // - An attribute is "explicit" if it is written in the code or a weaving rule, even with its default value.
     // - @Resilient stands for several policies, its "parts".
     //
     // An annotation on the method or its woven body always applies. Where else to look depends on the weaving:
@@ -94,6 +94,7 @@ public final class Declared {
 
     /** Returns the annotations of a method as a member of its declaring type, or of an interface that inherits it. */
     public static Declared of(Method method, Class<?> owner) {
+        // The record is on the method that holds the body, which may be this method itself.
         Method body = method.isAnnotationPresent(Guards.class) ? method : wovenBody(method);
         Guards guards = body == null ? null : body.getAnnotation(Guards.class);
         return new Declared(method, owner, body, guards);
@@ -169,7 +170,8 @@ public final class Declared {
     }
 
     /**
-     * Returns the annotation of the declaring class, for a woven method whose record does not cover that annotation.
+     * Returns the annotation of the declaring class, for a woven method whose record does not cover that annotation. On
+     * a class, {@code @Redundant} declares replicas and does not apply to methods.
      */
     private <A extends Annotation> @Nullable A ofDeclaringClass(Class<A> type) {
         return inheritsFromClass() && !reknitName(type).equals("Redundant")
@@ -355,13 +357,13 @@ public final class Declared {
     /**
      * Adds the supertype's method that this method implements, and then the supertype itself, to the places to search.
      */
-    private void addPlaces(Class<?> above, List<AnnotatedElement> places) {
-        if (!above.getName().startsWith("java.")) {
-            Optional<Method> implemented = Supertypes.implemented(method, above);
+    private void addPlaces(Class<?> supertype, List<AnnotatedElement> places) {
+        if (!supertype.getName().startsWith("java.")) {
+            Optional<Method> implemented = Supertypes.implemented(method, supertype);
             if (implemented.isPresent()) {
                 places.add(implemented.get());
             }
-            places.add(above);
+            places.add(supertype);
         }
     }
 

@@ -36,7 +36,7 @@ final class DeferredResults {
             }
         }
         boolean isFuture = Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
-        return isFuture && FutureInterface.isAnswered(type) ? new FutureInterface(type) : null;
+        return isFuture && FutureInterface.canImplement(type) ? new FutureInterface(type) : null;
     }
 
     /** Recognizes a Kotlin suspend function without loading any class for it. */

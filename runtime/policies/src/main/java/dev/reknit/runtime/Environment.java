@@ -46,6 +46,7 @@ public final class Environment {
     // Terms:
     // - A "plan" is the list of policies of one method, built from its annotations and the configuration.
     // - A "part" is a runtime component of which each environment has one instance, such as the registry of stores.
+    // - A "gate" is the interceptor of one method, and a "way" its resolved policy chain for one receiver class.
     // - The "stand-in" is a test's environment that replaces the system environment for threads without a binding.
     // - Attempts are "followed" while a listener or tracer needs the start and end of each.
     //
@@ -86,7 +87,7 @@ public final class Environment {
     /** The other parts, by type. {@link #switchParts} replaces the whole map. */
     private volatile Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
 
-    private final LazyConfiguration configuration = new LazyConfiguration(this);
+    private final LazyConfiguration lazyConfiguration = new LazyConfiguration(this);
     private final Callbacks callbacks = new Callbacks();
     private final Metrics metrics = new Metrics(/* switched= */ callbacks, /* broken= */ callbacks);
 
@@ -397,9 +398,9 @@ public final class Environment {
      * @hidden Internal; not part of the API.
      */
     public <T> T part(Class<T> type, Function<Environment, T> make) {
-        Environment home = ownerOfParts();
-        Object known = home.parts.get(type);
-        return type.cast(known != null ? known : home.parts.computeIfAbsent(type, each -> make.apply(home)));
+        Environment owner = ownerOfParts();
+        Object known = owner.parts.get(type);
+        return type.cast(known != null ? known : owner.parts.computeIfAbsent(type, each -> make.apply(owner)));
     }
 
     /**
@@ -408,8 +409,8 @@ public final class Environment {
      * @hidden Internal; not part of the API.
      */
     public <T> T sharedPart(Class<T> type, Function<Environment, T> make) {
-        Environment home = ownerOfParts();
-        return type.cast(home.sharedParts.computeIfAbsent(type, each -> make.apply(home)));
+        Environment owner = ownerOfParts();
+        return type.cast(owner.sharedParts.computeIfAbsent(type, each -> make.apply(owner)));
     }
 
     /**
@@ -529,6 +530,7 @@ public final class Environment {
         }
     }
 
+    /** Returns the ways of a gate, creating the cache on first use. Not for the system environment. */
     WayCache ways(Gate gate) {
         return ways.computeIfAbsent(gate, each -> each.waysIn(this));
     }
@@ -539,11 +541,11 @@ public final class Environment {
      * change is reported as an event, and the method keeps its plan. Only the system environment watches the file.
      */
     public Configuration configuration() {
-        return configuration.get();
+        return lazyConfiguration.get();
     }
 
     LazyConfiguration lazyConfiguration() {
-        return configuration;
+        return lazyConfiguration;
     }
 
     /**
@@ -563,10 +565,10 @@ public final class Environment {
      */
     void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
-        List<States.Entry<ReplanAware>> shared = states.all(ReplanAware.class);
-        Predicate<Object> isReplaced = context -> context instanceof PlanContext plan
-                && concerned.test(plan.method().configuredAs(plan.bean()));
-        shared.forEach(each -> each.state().replanning(isReplaced));
+        List<States.Entry<ReplanAware>> sharedByPlans = states.all(ReplanAware.class);
+        Predicate<Object> isReplaced = context -> context instanceof PlanContext planContext
+                && concerned.test(planContext.method().configuredAs(planContext.bean()));
+        sharedByPlans.forEach(each -> each.state().replanning(isReplaced));
         try {
             if (this == SYSTEM) {
                 // The gates hold the ways of the system environment themselves.
@@ -575,14 +577,14 @@ public final class Environment {
                 ways.replaceAll((gate, known) -> known.renewed(concerned));
             }
         } finally {
-            shared.forEach(each -> each.state().replanned());
+            sharedByPlans.forEach(each -> each.state().replanned());
         }
     }
 
     /** Notifies the shared state, during {@link #replan}, that a method keeps its plans after an invalid change. */
     void keepPlans(Site site) {
-        Predicate<Object> isKept = context ->
-                context instanceof PlanContext plan && plan.method().site().equals(site);
+        Predicate<Object> isKept = context -> context instanceof PlanContext planContext
+                && planContext.method().site().equals(site);
         states.all(ReplanAware.class).forEach(each -> each.state().keeping(isKept));
     }
 
@@ -638,9 +640,9 @@ public final class Environment {
     }
 
     private void updateFollowed() {
-        boolean follows = tracing != null || events.followsAttempts();
-        if (follows != followed) {
-            followed = follows;
+        boolean isNeeded = tracing != null || events.followsAttempts();
+        if (isNeeded != followed) {
+            followed = isNeeded;
             updateFastPaths();
         }
     }

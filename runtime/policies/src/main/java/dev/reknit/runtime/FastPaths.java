@@ -14,7 +14,8 @@ import java.util.WeakHashMap;
  * any thread is bound to an environment, no gate caches anything. Nor does it while {@link SystemTime} is paused after
  * a shutdown, because the lookup of the next call must end the pause.
  *
- * <p>A gate is <i>quiet</i> if its calls need no way at all unless they fail.
+ * <p>A {@link Gate} is the interceptor of one method. It is <i>quiet</i> if its calls need no way at all unless they
+ * fail. Threads are <i>bound</i> to an environment other than the system's mostly by tests.
  */
 final class FastPaths {
     private static final Set<Gate> GATES = Collections.newSetFromMap(new WeakHashMap<>());
@@ -22,8 +23,8 @@ final class FastPaths {
     /** The number of open bindings of environments, in all threads. */
     private static int bindings;
 
-    /** Whether successful calls are counted. If so, no gate may take the quiet fast path, which skips the counting. */
-    private static boolean counting;
+    /** Whether meters, listeners or tracers need to see successful calls. If so, no gate may be quiet. */
+    private static boolean observesSuccesses;
 
     private FastPaths() {}
 
@@ -32,9 +33,9 @@ final class FastPaths {
         return gate;
     }
 
-    /** Enables the quiet fast path of a gate without settings, unless an environment is bound or calls are counted. */
+    /** Makes a gate without settings quiet, unless an environment is bound or successful calls must be seen. */
     static synchronized void makeQuiet(Gate gate) {
-        if (bindings == 0 && !counting && !SystemTime.isPaused()) {
+        if (bindings == 0 && !observesSuccesses && !SystemTime.isPaused()) {
             gate.makeQuietIfUnconfigured();
         }
     }
@@ -71,9 +72,9 @@ final class FastPaths {
         GATES.forEach(Gate::clearCache);
     }
 
-    /** Switches the counting of calls in the system environment on or off. */
+    /** Records whether meters, listeners or tracers of the system environment need to see successful calls. */
     static synchronized void setCounting(boolean on) {
-        counting = on;
+        observesSuccesses = on;
         GATES.forEach(Gate::clearCache);
     }
 

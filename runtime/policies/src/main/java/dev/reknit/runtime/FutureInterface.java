@@ -42,7 +42,7 @@ public final class FutureInterface implements DeferredResult<Object> {
                         Stream.of(LISTENER),
                         Arrays.stream(CompletableFuture.class.getMethods())
                                 .filter(each -> !Modifier.isStatic(each.getModifiers()))
-                                .map(FutureInterface::key))
+                                .map(FutureInterface::signature))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -58,15 +58,15 @@ public final class FutureInterface implements DeferredResult<Object> {
     }
 
     /** Returns whether a type of future is an interface whose abstract methods the proxy can all implement. */
-    static boolean isAnswered(Class<?> type) {
+    static boolean canImplement(Class<?> type) {
         return type.isInterface()
                 && Arrays.stream(type.getMethods())
                         .filter(each -> Modifier.isAbstract(each.getModifiers()))
-                        .allMatch(each -> isAnswered(key(each)));
+                        .allMatch(each -> isAnswered(signature(each)));
     }
 
     /** Returns the name of a method followed by its descriptor. */
-    private static String key(Method method) {
+    private static String signature(Method method) {
         return method.getName() + GuardedMethod.descriptor(method);
     }
 
@@ -78,34 +78,34 @@ public final class FutureInterface implements DeferredResult<Object> {
     /** Starts the call at once, because futures are not lazy. */
     @Override
     public Object defer(Call<Object> call) {
-        AtomicReference<@Nullable Watched> last = new AtomicReference<>();
+        AtomicReference<@Nullable AttemptFuture> lastAttempt = new AtomicReference<>();
         CompletableFuture<?> outcome = call.make(future -> {
-            CompletionStage<?> stage = watched(future);
-            last.set(new Watched(future, stage));
+            CompletionStage<?> stage = stageOf(future);
+            lastAttempt.set(new AttemptFuture(future, stage));
             return stage;
         });
-        Handler handler = new Handler(outcome, last);
+        Handler handler = new Handler(outcome, lastAttempt);
         // If the call has already ended with the outcome of an attempt, it needs no proxy.
-        Object original = handler.original();
-        return original != null
-                ? original
+        Object attemptFuture = handler.futureWithOutcome();
+        return attemptFuture != null
+                ? attemptFuture
                 : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
     }
 
-    private static CompletionStage<?> watched(Object future) {
+    private static CompletionStage<?> stageOf(Object future) {
         return (CompletionStage<?>) Objects.requireNonNull(FutureStage.of(future, Environment.current()));
     }
 
     /** The future that an attempt has returned, and the stage that follows it. */
-    private record Watched(Object future, CompletionStage<?> stage) {}
+    private record AttemptFuture(Object future, CompletionStage<?> stage) {}
 
     /**
      * The handler of the proxy.
      *
      * @param outcome the outcome of the whole call
-     * @param last the latest attempt; null until one has returned a future
+     * @param lastAttempt the latest attempt; null until one has returned a future
      */
-    private record Handler(CompletableFuture<?> outcome, AtomicReference<@Nullable Watched> last)
+    private record Handler(CompletableFuture<?> outcome, AtomicReference<@Nullable AttemptFuture> lastAttempt)
             implements InvocationHandler {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
@@ -117,17 +117,18 @@ public final class FutureInterface implements DeferredResult<Object> {
                     default -> outcome.toString();
                 };
             }
-            if (key(method).equals(LISTENER) && arguments != null) {
+            if (signature(method).equals(LISTENER) && arguments != null) {
                 Runnable listener = (Runnable) Objects.requireNonNull(arguments[0]);
                 Executor executor = (Executor) Objects.requireNonNull(arguments[1]);
                 outcome.whenComplete((value, failure) -> executor.execute(listener));
                 return null;
             }
-            if (!isAnswered(key(method))) {
+            if (!isAnswered(signature(method))) {
+                // canImplement() has accepted the interface, so this is a default method.
                 return InvocationHandler.invokeDefault(proxy, method, arguments);
             }
             try {
-                return call(
+                return invokeUnwrapped(
                         outcome,
                         CompletableFuture.class.getMethod(method.getName(), method.getParameterTypes()),
                         arguments);
@@ -137,16 +138,17 @@ public final class FutureInterface implements DeferredResult<Object> {
         }
 
         /**
-         * Reports a failed {@code get} as the library's interface does. Where possible, the library's own future throws
-         * the exception; otherwise a checked exception that the method does not declare is made unchecked.
+         * Reports a failed {@code get} as the library's interface does. It prefers, in this order: the exception of the
+         * attempt's own failed future; the failure itself, if the method declares it; the exception of a running
+         * attempt's future; and an unchecked exception.
          */
         private @Nullable Object translate(Method get, Exception failure) throws Throwable {
-            Object original = failure instanceof ExecutionException ? original() : null;
-            if (original != null) {
+            Object attemptFuture = failure instanceof ExecutionException ? futureWithOutcome() : null;
+            if (attemptFuture != null) {
                 // The attempt's future has failed, so its get throws at once, in the library's own way.
                 Object[] noWait =
                         get.getParameterCount() == 0 ? new Object[0] : new Object[] {0L, TimeUnit.NANOSECONDS};
-                return call(original, Future.class.getMethod("get", get.getParameterTypes()), noWait);
+                return invokeUnwrapped(attemptFuture, Future.class.getMethod("get", get.getParameterTypes()), noWait);
             }
             boolean isDeclared = Stream.of(get.getExceptionTypes()).anyMatch(each -> each.isInstance(failure));
             if (isDeclared) {
@@ -165,7 +167,7 @@ public final class FutureInterface implements DeferredResult<Object> {
          * asking it for its result without waiting. Returns normally if no attempt is running.
          */
         private void throwAsPendingAttempt() throws ExecutionException, InterruptedException, TimeoutException {
-            Watched attempt = last.get();
+            AttemptFuture attempt = lastAttempt.get();
             if (!outcome.isDone() && attempt != null && attempt.future instanceof Future<?> pending) {
                 try {
                     pending.get(0, TimeUnit.NANOSECONDS);
@@ -181,15 +183,15 @@ public final class FutureInterface implements DeferredResult<Object> {
 
         /** Returns the future of the last attempt if the call has ended with its outcome, otherwise null. */
         @Nullable
-        Object original() {
-            Watched attempt = last.get();
+        Object futureWithOutcome() {
+            AttemptFuture attempt = lastAttempt.get();
             return attempt != null && attempt.stage instanceof FutureStage stage && stage.hasOutcomeOf(outcome)
                     ? attempt.future
                     : null;
         }
 
-        private static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
-                throws Throwable {
+        private static @Nullable Object invokeUnwrapped(
+                Object target, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
             try {
                 return method.invoke(target, arguments);
             } catch (InvocationTargetException thrown) {

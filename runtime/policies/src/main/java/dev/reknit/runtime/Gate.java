@@ -107,7 +107,7 @@ public final class Gate {
     private Way way = Way.UNKNOWN;
 
     /** Checks that enough stack is left for the work of the runtime. */
-    private final StackReserve stack = new StackReserve();
+    private final StackReserve stackReserve = new StackReserve();
 
     /**
      * The check for results with unfinished work, created by the first {@link #look}. Not volatile: a race only repeats
@@ -124,10 +124,10 @@ public final class Gate {
      */
     private volatile @Nullable Bypass bypass;
 
-    private Gate(GuardTarget target, int slots, boolean quiet) {
+    private Gate(GuardTarget target, int slots, boolean declaredQuiet) {
         this.target = target;
         this.slots = slots;
-        this.declaredQuiet = quiet;
+        this.declaredQuiet = declaredQuiet;
     }
 
     /**
@@ -150,16 +150,17 @@ public final class Gate {
 
     /** Creates the gate of any target; see {@link #of(MethodHandles.Lookup, String, String, int)}. */
     static Gate of(GuardTarget target, int slots) {
-        return FastPaths.register(new Gate(target, slots, slots == 0));
+        return FastPaths.register(new Gate(target, slots, /* declaredQuiet= */ slots == 0));
     }
 
     /**
      * Creates the gate of a method whose code has no slots.
      *
-     * @param quiet whether the weaver found that no policy needs to see a first attempt that succeeds
+     * @param declaredQuiet whether the weaver found that no policy needs to see a first attempt that succeeds
      */
-    static Gate withoutSlots(MethodHandles.Lookup lookup, String name, String descriptor, boolean quiet) {
-        return FastPaths.register(new Gate(new GuardTarget.Named(lookup, name, descriptor), 0, quiet));
+    static Gate withoutSlots(MethodHandles.Lookup lookup, String name, String descriptor, boolean declaredQuiet) {
+        return FastPaths.register(
+                new Gate(new GuardTarget.Named(lookup, name, descriptor), /* slots= */ 0, declaredQuiet));
     }
 
     // ---- the start of a call
@@ -216,7 +217,7 @@ public final class Gate {
      * gate to become quiet, so that no plan is built before the first failure.
      */
     private boolean tryQuietPath() {
-        stack.requireOnce(); // The first call may have to read the configuration.
+        stackReserve.requireOnce(); // The first call may have to read the configuration.
         SystemTime.resume(); // A shutdown may have paused the background work, and the runtime is now in use again.
         boolean unconfigured = Environment.current() == Environment.system() && isUnconfigured();
         if (unconfigured) {
@@ -399,14 +400,14 @@ public final class Gate {
      * Handles an attempt of a blocking method that threw, or that a policy rejected.
      *
      * @param run null if this was the first attempt
-     * @param taken the way of the call; null if it was not looked up yet, or the method has no slots
+     * @param callWay the way of the call; null if it was not looked up yet, or the method has no slots
      * @param tickets by slot; null in the same cases
      * @return the run, which is over or needs another attempt
      * @throws Throwable the final failure of the call
      */
     public Run failed(
             @Nullable Run run,
-            @Nullable Way taken,
+            @Nullable Way callWay,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
@@ -420,7 +421,7 @@ public final class Gate {
         if (bypassing != null) {
             return bypassing.runBody(self, arguments);
         }
-        Run begun = beginRun(taken, tickets, failure, self, arguments, /* body= */ null);
+        Run begun = beginRun(callWay, tickets, failure, self, arguments, /* body= */ null);
         if (begun == null) {
             throw failure;
         }
@@ -430,7 +431,7 @@ public final class Gate {
     /** Handles an attempt of a blocking method that returned; see {@link #failed}. */
     public Run returned(
             @Nullable Run run,
-            @Nullable Way taken,
+            @Nullable Way callWay,
             long @Nullable [] tickets,
             @Nullable Object result,
             @Nullable Object self,
@@ -441,18 +442,23 @@ public final class Gate {
             return CallDriver.ended(run);
         }
         Run begun = new Run(
-                taken == null ? lookUpWay(self) : taken, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0);
+                callWay == null ? lookUpWay(self) : callWay,
+                self,
+                arguments,
+                tickets,
+                /* body= */ null,
+                /* timedFor= */ 0);
         return CallDriver.returned(begun, result);
     }
 
     /** Handles the stage that the first attempt of an asynchronous method returned, and returns the caller's stage. */
     public @Nullable Object staged(
-            @Nullable Way taken,
+            @Nullable Way callWay,
             long @Nullable [] tickets,
             @Nullable Object stage,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Way found = taken == null ? lookUpWay(self) : taken;
+        Way found = callWay == null ? lookUpWay(self) : callWay;
         // A null stage counts as a success, and without tickets no admission is waiting for the outcome.
         boolean isFinished = stage == null && tickets == null;
         if (isFinished || found.plan().isEmpty()) {
@@ -464,7 +470,7 @@ public final class Gate {
 
     /** Handles a first attempt of an asynchronous method that threw or was rejected; see {@link #staged}. */
     public @Nullable Object stageFailed(
-            @Nullable Way taken,
+            @Nullable Way callWay,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
@@ -473,7 +479,7 @@ public final class Gate {
         if (bypassing != null) {
             return bypassing.runBody(self, arguments).value();
         }
-        Run run = beginRun(taken, tickets, failure, self, arguments, /* body= */ null);
+        Run run = beginRun(callWay, tickets, failure, self, arguments, /* body= */ null);
         if (run == null) {
             throw undeclared(failure);
         }
@@ -486,7 +492,7 @@ public final class Gate {
      */
     @Nullable
     Run beginRun(
-            @Nullable Way taken,
+            @Nullable Way callWay,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
@@ -494,9 +500,9 @@ public final class Gate {
             @Nullable Attempt body) {
         try {
             if (failure instanceof StackOverflowError overflow) {
-                stack.requireDuring(overflow);
+                stackReserve.requireDuring(overflow);
             }
-            Way found = taken == null ? lookUpWay(self) : taken;
+            Way found = callWay == null ? lookUpWay(self) : callWay;
             // A deferred result, such as a publisher, is guarded by DeferredCall.
             if (found.deferred() != null) {
                 return DeferredCall.answered(found, self, arguments, body);
@@ -520,8 +526,8 @@ public final class Gate {
             throw incomplete;
         } catch (VirtualMachineError outOfSpace) {
             // No run can be created, so release the admissions here, and let the caller rethrow the failure.
-            if (taken != null && tickets != null) {
-                taken.leave(tickets, self, arguments);
+            if (callWay != null && tickets != null) {
+                callWay.leave(tickets, self, arguments);
             }
             // A Detour must not reach the application, so the error replaces it. Testing for StackOverflowError first
             // avoids loading the Detour class while the stack is exhausted.
@@ -566,12 +572,12 @@ public final class Gate {
         if (fix.isEmpty()) {
             return; // The result has no unfinished work to report.
         }
-        Way taken = lookUpWay(self);
-        if (!taken.plan().isEmpty()) {
-            taken.environment()
+        Way found = lookUpWay(self);
+        if (!found.plan().isEmpty()) {
+            found.environment()
                     .publish(new Event.PolicyWithoutEffect(
-                            taken.method().site(),
-                            String.join(", ", taken.plan().names()),
+                            found.method().site(),
+                            String.join(", ", found.plan().names()),
                             RuntimeCode.DEFERRED_RESULT_UNGUARDED
                                     .with(result.getClass().getName(), fix)
                                     .text()));

@@ -30,37 +30,42 @@ public final class GivenUp {
     /** The maximum number of causes that are examined, since causes may form a cycle. */
     private static final int MAX_CAUSES = 16;
 
-    private static final AtomicReferenceArray<@Nullable GivenUp> KNOWN = new AtomicReferenceArray<>(TABLE_SIZE);
+    /** The records, each at the {@link #index} of its failure. */
+    private static final AtomicReferenceArray<@Nullable GivenUp> RECORDS = new AtomicReferenceArray<>(TABLE_SIZE);
+
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final WeakReference<Throwable> failure;
 
     /** The identity hash code of the call's receiver, which the record must not retain. */
-    private final int self;
+    private final int selfHash;
 
+    /** Identifies the class-level annotation. A record applies only to calls under the same one. */
     private final int policy;
+
+    /** The id of the thread on which the retries were exhausted. */
     private final long thread;
 
     /** The token of the call's stage; null if it returned none. */
-    private final @Nullable Object origin;
+    private final @Nullable Object stageToken;
 
     /** The attempt of a suspend function within which the call was made, if any. */
     private final WeakReference<@Nullable SuspendedCall> coroutine;
 
     /** Whether an enclosing call is on the stack. If not, the record applies only while the stage completes. */
-    private final boolean within;
+    private final boolean isEnclosedOnStack;
 
     /** Whether the stage has completed, so that only a call that waited for it can still receive the failure. */
-    private volatile boolean completed;
+    private volatile boolean isStageCompleted;
 
-    private GivenUp(Throwable failure, Run run, int policy, boolean within) {
+    private GivenUp(Throwable failure, Run run, int policy, boolean isEnclosedOnStack) {
         this.failure = new WeakReference<>(failure);
-        this.self = System.identityHashCode(run.self());
-        this.origin = run.origin();
+        this.selfHash = System.identityHashCode(run.self());
+        this.stageToken = run.stageToken();
         this.coroutine = new WeakReference<>(SuspendedCall.around(run));
         this.policy = policy;
         this.thread = Thread.currentThread().getId();
-        this.within = within;
+        this.isEnclosedOnStack = isEnclosedOnStack;
     }
 
     /**
@@ -73,17 +78,18 @@ public final class GivenUp {
         if (self == null) {
             return;
         }
-        boolean within = isWithinAnother(self);
-        if (within || run.method().asynchronous() || SuspendedCall.around(run) != null) {
-            KNOWN.set(index(failure), new GivenUp(failure, run, policy, within));
+        boolean isEnclosedOnStack = isWithinAnother(self);
+        // A record is needed only if another call may enclose this one.
+        if (isEnclosedOnStack || run.method().asynchronous() || SuspendedCall.around(run) != null) {
+            RECORDS.set(index(failure), new GivenUp(failure, run, policy, isEnclosedOnStack));
         }
     }
 
     /** Records that the stage with a failure has completed, and has run its callbacks. */
     static void completed(Throwable failure) {
-        GivenUp known = KNOWN.get(index(failure));
-        if (known != null && !known.within && known.failure.get() == failure) {
-            known.completed = true;
+        GivenUp record = RECORDS.get(index(failure));
+        if (record != null && !record.isEnclosedOnStack && record.failure.get() == failure) {
+            record.isStageCompleted = true;
         }
     }
 
@@ -95,17 +101,15 @@ public final class GivenUp {
         Throwable next = failure;
         for (int i = 0; next != null && i < MAX_CAUSES; i++) {
             int index = index(next);
-            GivenUp known = KNOWN.get(index);
+            GivenUp record = RECORDS.get(index);
+            // A call that sees the failure wrapped is taken to have waited for the exhausted call.
             boolean isWrapped = next != failure;
-            if (known != null
-                    && known.failure.get() == next
-                    && known.self == System.identityHashCode(run.self())
-                    && known.policy == policy
-                    && (isWrapped
-                            || known.appliesOnThisThread()
-                            || run.follows(known.origin)
-                            || known.isInCoroutineOf(run))) {
-                KNOWN.compareAndSet(index, known, null);
+            if (record != null
+                    && record.failure.get() == next
+                    && record.selfHash == System.identityHashCode(run.self())
+                    && record.policy == policy
+                    && (isWrapped || record.isEnclosedBy(run))) {
+                RECORDS.compareAndSet(index, record, null);
                 return true;
             }
             next = next.getCause();
@@ -113,17 +117,23 @@ public final class GivenUp {
         return false;
     }
 
+    /** Returns whether a call that has received the failure unwrapped encloses the exhausted call. */
+    private boolean isEnclosedBy(Run run) {
+        return appliesOnThisThread() || run.hasReturnedStageOf(stageToken) || isInCoroutineOf(run);
+    }
+
     private boolean isInCoroutineOf(Run run) {
         SuspendedCall attempt = coroutine.get();
         return attempt != null && attempt.isWithin(run);
     }
 
+    /** Covers the calls on the stack, and those that receive the failure while the stage completes. */
     private boolean appliesOnThisThread() {
-        return !completed && thread == Thread.currentThread().getId();
+        return !isStageCompleted && thread == Thread.currentThread().getId();
     }
 
     private static int index(Throwable failure) {
-        return System.identityHashCode(failure) & TABLE_SIZE - 1;
+        return System.identityHashCode(failure) & (TABLE_SIZE - 1);
     }
 
     /**

@@ -10,8 +10,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The target of a plan: a {@linkplain GuardedMethod woven method}, or {@linkplain GuardedLambda the lambda of a Guard}.
- * It resolves the method names in annotations. Immutable.
+ * The code around which policies are applied, the <i>target</i>: a {@linkplain GuardedMethod woven method},
+ * {@linkplain GuardedLambda the lambda of a Guard}, a {@linkplain PooledMethod method of a redundant field}, or a
+ * {@linkplain InterceptedMethod method that MicroProfile's interceptor guards}. It describes that code, finds its
+ * annotations, and resolves the method names in them. Immutable.
+ *
+ * <p>A parameter {@code type} that may be null is the class of the receiver; null stands for a static call.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -45,7 +49,9 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     /** Returns the index of the argument that is the key; -1 if there is none. */
     int keyParameter();
 
-    /** Returns the arguments that identify the result of a call. */
+    /**
+     * Returns the arguments that identify the result of a call: all except a Kotlin suspend function's continuation.
+     */
     default @Nullable Object[] inputs(@Nullable Object[] arguments) {
         return arguments;
     }
@@ -56,8 +62,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     }
 
     /**
-     * Returns a variant of this target that has no adapter for deferred results, for callers that cannot defer the
-     * call.
+     * Returns a variant of this target that treats a {@linkplain #deferred deferred} result as a plain value, for
+     * callers that must run the body at once.
      */
     default Guarded atOnce() {
         return this;
@@ -119,7 +125,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     }
 
     /**
-     * Returns the class that owns the policy state for a receiver class. The receiver class is null for a static call.
+     * Returns the class that owns the policy state for a receiver class. For a method, that is the receiver class
+     * without any subclass that a container has generated.
      */
     Class<?> bean(@Nullable Class<?> type);
 
@@ -149,7 +156,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     }
 
     /**
-     * Returns the exception that a policy throws for a rejection or timeout.
+     * Returns the exception that a policy throws for a rejection or timeout: Reknit's own, or MicroProfile's
+     * equivalent.
      *
      * @hidden Internal; not part of the API.
      */
@@ -159,7 +167,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
 
     // ---- the body, and the methods that annotations name
 
-    /** Calls the original body, without any policy. */
+    /** Returns the invoker of the original body, without any policy. Requires {@link #hasBody}. */
     Invoker body();
 
     /**
@@ -171,7 +179,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     ResultTest resultTest(String attribute, String name);
 
     /**
-     * Resolves an alternate with the same parameters and result type.
+     * Resolves an alternate: a method with the same parameters and result type that runs in place of this one.
      *
      * @param attribute the attribute that names it, such as {@code Redundant.alternates}; for the message
      * @throws IllegalArgumentException if there is none, or it is the guarded method itself
@@ -179,7 +187,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     Invoker alternate(String attribute, String name);
 
     /**
-     * Resolves the fallbacks of a name, the most specific first.
+     * Resolves the fallback methods with a name, those for the most specific failure first.
      *
      * @param attribute the attribute that names it, such as {@code Fallback.fallbackMethod}; for the message
      * @throws IllegalArgumentException if none has a matching signature

@@ -35,7 +35,7 @@ public final class GuardedField {
     /**
      * Counts the changes of all configurations. Changes are rare, so every change causes all fields to be linked again.
      */
-    private static volatile int changes;
+    private static volatile int configurationVersion;
 
     /** The settings of a disabled pool, which calls its first member directly. */
     private static final Map<String, Object> DISABLED =
@@ -45,7 +45,7 @@ public final class GuardedField {
     private final Field field;
     private final Site site;
     private final Environment environment;
-    private final boolean configured;
+    private final boolean appliesSettings;
 
     /** The settings for the keys of the field. */
     private final Overrides fieldKeys;
@@ -55,30 +55,31 @@ public final class GuardedField {
     /**
      * Reads the configuration of a field.
      *
-     * @param configured false to use the annotations as written
+     * @param appliesSettings false to use the annotations as written
      */
-    public GuardedField(MethodHandles.Lookup lookup, Field field, Environment environment, boolean configured) {
+    public GuardedField(MethodHandles.Lookup lookup, Field field, Environment environment, boolean appliesSettings) {
         this.lookup = lookup;
         this.field = field;
         this.site = new Site(lookup.lookupClass(), field.getName());
         this.environment = environment;
-        this.configured = configured;
+        this.appliesSettings = appliesSettings;
         // Overrides requires a method, but reads it only to locate an annotation. This class always passes the
         // location, so a placeholder will do.
-        this.fieldKeys = overrides(Target.ofField(site.owner(), site.member()), GuardedLambda.METHOD);
+        this.fieldKeys = keysOf(Target.ofField(site.owner(), site.member()), GuardedLambda.METHOD);
     }
 
     /** Returns a number that changes whenever fields must be linked again. */
     public static int configurationVersion() {
-        return changes;
+        return configurationVersion;
     }
 
     static synchronized void configurationChanged() {
-        changes++;
+        configurationVersion++;
     }
 
-    private Overrides overrides(Target target, Method method) {
-        return configured
+    /** Returns the settings whose keys address a target; none if the annotations are used as written. */
+    private Overrides keysOf(Target target, Method method) {
+        return appliesSettings
                 ? environment.configuration().overrides(target, method, site.owner())
                 : Overrides.none(method, site.owner());
     }
@@ -93,9 +94,9 @@ public final class GuardedField {
                         .configuration()
                         .withoutEffect(site, fieldKeys, new UnreachedDurations.Found("Configured", "value", problem)));
         // The annotation is on the field itself, so the keys of the field's class do not apply.
-        Redundant settings =
+        Redundant configured =
                 fieldKeys.apply(written, /* onMethod= */ true, () -> Declared.explicit(field, Redundant.class));
-        return settings != null ? settings : SyntheticAnnotation.of(written, DISABLED);
+        return configured != null ? configured : SyntheticAnnotation.of(written, DISABLED);
     }
 
     /** Reports that the configuration is invalid. */
@@ -135,7 +136,7 @@ public final class GuardedField {
         boolean isOnMethod = inInterface != null && declared.isOfMethod(type);
         A found = isOnMethod ? inInterface : qualifierOfField(type, inInterface);
         // Then apply the keys that name the interface or its method.
-        Overrides methodKeys = overrides(Target.of(method, field.getType()), method);
+        Overrides methodKeys = keysOf(Target.of(method, field.getType()), method);
         if (!methodKeys.isNamedFor(type)) {
             return found;
         }
@@ -165,7 +166,7 @@ public final class GuardedField {
         Probe ofField = fieldKeys.apply(written, /* onMethod= */ false, () -> Declared.explicit(method, Probe.class));
         // The probe's method belongs either to the interface or to the field's class.
         Class<?> owner = method.getDeclaringClass().isAssignableFrom(field.getType()) ? field.getType() : site.owner();
-        Overrides methodKeys = overrides(Target.of(method, owner), method);
+        Overrides methodKeys = keysOf(Target.of(method, owner), method);
         return ofField == null ? null : methodKeys.applyNamed(ofField);
     }
 

@@ -93,6 +93,7 @@ public final class GuardedMethod implements Guarded {
             throw new IncompleteRuntimeException(
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
         }
+        // The first test keeps ReadOnce from being loaded for a method without parameters.
         this.readsOnce = method.getParameterCount() > 0 && ReadOnce.isAnyReadOnce(method.getParameterTypes());
     }
 
@@ -247,8 +248,9 @@ public final class GuardedMethod implements Guarded {
         return valueType(method, returnsLater());
     }
 
-    static Class<?> valueType(Method method, boolean asynchronous) {
-        if (!asynchronous) {
+    /** Returns the boxed result type or, for a method that returns later, the type of the value in its result. */
+    static Class<?> valueType(Method method, boolean returnsLater) {
+        if (!returnsLater) {
             return boxed(method.getReturnType());
         }
         if (DeferredResults.isSuspend(method)) {
@@ -269,6 +271,7 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public @Nullable Object[] inputs(@Nullable Object[] arguments) {
+        // The last argument of a suspend function is its continuation.
         return deferred instanceof SuspendFunction ? Arrays.copyOf(arguments, arguments.length - 1) : arguments;
     }
 
@@ -323,8 +326,8 @@ public final class GuardedMethod implements Guarded {
     @Override
     public Class<?> bean(@Nullable Class<?> type) {
         Class<?> declaring = site.owner();
-        Class<?> made = type == null ? declaring : GeneratedClasses.bean(type);
-        return declaring.isAssignableFrom(made) ? made : declaring;
+        Class<?> withoutProxy = type == null ? declaring : GeneratedClasses.bean(type);
+        return declaring.isAssignableFrom(withoutProxy) ? withoutProxy : declaring;
     }
 
     @Override
@@ -366,30 +369,30 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
-    // ---- trial plans
+    // ---- trial plans; "type" is the class of the receiver
 
     /** Validates the configuration for a receiver class, without activating a plan. Returns the error, or null. */
     public @Nullable SettingException refusal(Class<?> type, Environment environment) {
-        Overrides configured = overrides(type, environment);
+        Overrides settings = settingsFor(type, environment);
         try {
-            PlanBuilder.link(this, type, environment, configured);
+            PlanBuilder.link(this, type, environment, settings);
             return null;
         } catch (SettingException wrong) {
             return wrong;
         } catch (IllegalArgumentException wrong) {
             // An error counts only if settings were applied; otherwise it lies in the annotations.
-            return configured.isUsed()
-                    ? new SettingException(wrong.getMessage() + "; set: " + configured.usedSettings(), wrong)
+            return settings.isUsed()
+                    ? new SettingException(wrong.getMessage() + "; set: " + settings.usedSettings(), wrong)
                     : null;
         }
     }
 
     /** Returns a policy as an environment configures it; null if it is absent, or the method has no valid plan. */
     public <A extends Annotation> @Nullable A configured(Class<A> policy, Class<?> type, Environment environment) {
-        Overrides configured = overrides(type, environment);
+        Overrides settings = settingsFor(type, environment);
         try {
             return policy.cast(
-                    PlanBuilder.link(this, type, environment, configured).annotation(policy.getSimpleName()));
+                    PlanBuilder.link(this, type, environment, settings).annotation(policy.getSimpleName()));
         } catch (IllegalArgumentException invalid) {
             return null;
         }
@@ -397,18 +400,19 @@ public final class GuardedMethod implements Guarded {
 
     /** Returns the annotation values that an environment's settings replace; empty if the method has no valid plan. */
     public List<Overrides.Overridden> overridden(Class<?> type, Environment environment) {
-        Overrides configured = overrides(type, environment);
+        Overrides settings = settingsFor(type, environment);
         try {
-            PlanBuilder.link(this, type, environment, configured);
-            return configured.overridden();
+            PlanBuilder.link(this, type, environment, settings);
+            return settings.overridden();
         } catch (IllegalArgumentException invalid) {
             return List.of();
         }
     }
 
     /**
-     * Returns whether the late attempt that has just returned on this thread must count as a success, because it has
-     * committed changes of state.
+     * Returns whether an attempt that has just returned on this thread, after its timeout, must count as a success
+     * because it has committed changes of state. That always holds for an atomic or journaled method. For a
+     * checkpointed one, the option {@code discardLateResult} can deny it.
      */
     @Internal
     public boolean hasCommittedLate(@Nullable Class<?> type, @Nullable Object[] arguments, Environment environment) {
@@ -419,19 +423,18 @@ public final class GuardedMethod implements Guarded {
         if (annotation(Atomic.class) != null || annotation(Journaled.class) != null) {
             return true;
         }
-        Overrides configured = overrides(type, environment);
+        Overrides settings = settingsFor(type, environment);
         try {
             // The trial plan is discarded. Building it selects the named configuration, which may set the option.
-            PlanBuilder.link(this, type, environment, configured);
-            return !Boolean.TRUE.equals(configured
-                    .options(timeout, isOfMethod(Timeout.class), /* explicit= */ Set::of)
+            PlanBuilder.link(this, type, environment, settings);
+            return !Boolean.TRUE.equals(settings.options(timeout, isOfMethod(Timeout.class), /* explicit= */ Set::of)
                     .get(PolicyOptions.DISCARD_LATE_RESULT));
         } catch (IllegalArgumentException invalid) {
             return true;
         }
     }
 
-    private Overrides overrides(@Nullable Class<?> type, Environment environment) {
+    private Overrides settingsFor(@Nullable Class<?> type, Environment environment) {
         return environment.configuration().overrides(configuredAs(type), method, bean(type));
     }
 
@@ -446,6 +449,7 @@ public final class GuardedMethod implements Guarded {
         Method found = AlternateMethods.find(attribute, name, this);
         Invoker plain = invoker(found);
         if (blocking) {
+            // The alternate returns a future too, but a blocking attempt must yield its value.
             return (self, arguments) -> Stages.await(plain.invoke(self, arguments));
         }
         return AlternateMethods.inStateScope(found, plain, this);
@@ -456,7 +460,10 @@ public final class GuardedMethod implements Guarded {
         return FallbackMethods.answers(attribute, name, this);
     }
 
-    /** Among overloads, selects the one that Java would call for the declared result type. */
+    /**
+     * Among overloads, selects the most specific one that accepts the declared result type, as Java would; if none
+     * accepts it, the first.
+     */
     @Override
     public ResultTest resultTest(String attribute, String name) {
         List<Method> tests = named(name).stream()
@@ -480,6 +487,7 @@ public final class GuardedMethod implements Guarded {
         return boxed(test.getParameterTypes()[0]);
     }
 
+    /** Returns the overloads of a predicate that {@code @Classify} names. */
     List<OutcomePredicate.Overload> predicates(String name) {
         return OutcomePredicate.link(lookup, named(name), Modifier.isStatic(method.getModifiers()));
     }
@@ -498,6 +506,7 @@ public final class GuardedMethod implements Guarded {
     Invoker invoker(Method target) {
         try {
             Invoker direct = Invoker.of(lookup, target);
+            // For the moved body, the adapter reads the signature of the original method.
             return deferred instanceof SuspendFunction function
                     ? function.invoker(target.getName().startsWith(BODY_PREFIX) ? method : target, direct)
                     : direct;
@@ -530,6 +539,7 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
+    /** Adds a type's methods with a name, except for bridges and those that a method found earlier overrides. */
     private static void collect(Class<?> type, String name, List<Method> found) {
         for (Method each : type.getDeclaredMethods()) {
             if (each.getName().equals(name)

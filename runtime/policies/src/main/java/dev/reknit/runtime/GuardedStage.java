@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedStage extends DependentStage<Object> {
     private final Runnable onAbandoned;
-    private final CapturedContext carried;
+    private final CapturedContext context;
     // The current step of the call: a delay, an attempt, or the wait for an admission. Guarded by this.
     private @Nullable Cancellable currentDelay;
     private @Nullable CompletionStage<?> currentAttempt;
     private @Nullable CompletionStage<?> currentAdmission;
 
-    /** The latest attempt that was passed to {@link #watches}; null if there is none. */
+    /** The latest attempt that was passed to {@link #recordFuture}; null if there is none. */
     private volatile @Nullable FutureStage lastFuture;
 
     /** Creates the stage of a call. */
@@ -55,8 +55,9 @@ public final class GuardedStage extends DependentStage<Object> {
      * @param onAbandoned runs when an attempt or delay ends after this stage is done; at most once for each
      */
     GuardedStage(CapturedContext carried, Runnable onAbandoned) {
+        // A new token, by which dependent stages identify this call.
         super(/* origin= */ new Object());
-        this.carried = carried;
+        this.context = carried;
         this.onAbandoned = onAbandoned;
     }
 
@@ -71,18 +72,18 @@ public final class GuardedStage extends DependentStage<Object> {
      */
     public boolean follow(
             CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        beginStep(stage, /* admitting= */ null);
-        return handOver(stage, outcome, next);
+        beginStep(stage, /* admission= */ null);
+        return observe(stage, outcome, next);
     }
 
     /** Like {@link #follow}, for the stage of an admission. */
     boolean await(CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
         beginStep(/* attempt= */ null, stage);
-        return handOver(stage, outcome, next);
+        return observe(stage, outcome, next);
     }
 
     /** Observes a stage. Returns true if it has completed already; otherwise its completion resumes the call. */
-    private boolean handOver(
+    private boolean observe(
             CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
         Handover handover = new Handover();
         stage.whenComplete((value, failure) -> {
@@ -98,7 +99,7 @@ public final class GuardedStage extends DependentStage<Object> {
     void after(Scheduler scheduler, long nanos, Runnable next) {
         // The timer and a cancellation race to end the delay. Only the one that sets this flag first acts.
         AtomicBoolean delayEnded = new AtomicBoolean();
-        Cancellable wait;
+        Cancellable delay;
         synchronized (this) {
             currentAttempt = null;
             currentAdmission = null;
@@ -109,7 +110,7 @@ public final class GuardedStage extends DependentStage<Object> {
                     resume(next);
                 }
             });
-            wait = () -> {
+            delay = () -> {
                 timer.cancel();
                 if (!delayEnded.getAndSet(true)) {
                     onAbandoned.run();
@@ -117,11 +118,12 @@ public final class GuardedStage extends DependentStage<Object> {
             };
             // If the task has already run, the delay is no longer the current step.
             if (!delayEnded.get()) {
-                currentDelay = wait;
+                currentDelay = delay;
             }
         }
+        // A cancellation before the delay was stored has missed it.
         if (isCancelled()) {
-            wait.cancel();
+            delay.cancel();
         }
     }
 
@@ -129,7 +131,7 @@ public final class GuardedStage extends DependentStage<Object> {
      * Records the future that an attempt has returned. Some futures throw a failure from {@code get} without wrapping
      * it, and the {@code get} of this stage then does the same.
      */
-    void watches(FutureStage attempt) {
+    void recordFuture(FutureStage attempt) {
         lastFuture = attempt;
     }
 
@@ -138,7 +140,7 @@ public final class GuardedStage extends DependentStage<Object> {
         try {
             return super.get();
         } catch (ExecutionException failed) {
-            throw asInAttempt(failed);
+            throw rethrowIfAttemptUnwraps(failed);
         }
     }
 
@@ -147,12 +149,12 @@ public final class GuardedStage extends DependentStage<Object> {
         try {
             return super.get(timeout, unit);
         } catch (ExecutionException failed) {
-            throw asInAttempt(failed);
+            throw rethrowIfAttemptUnwraps(failed);
         }
     }
 
     /** Throws the cause if the attempt's own future threw it unwrapped; otherwise returns the exception. */
-    private ExecutionException asInAttempt(ExecutionException failed) {
+    private ExecutionException rethrowIfAttemptUnwraps(ExecutionException failed) {
         FutureStage attempt = lastFuture;
         if (attempt != null) {
             attempt.rethrowIfUnwrapped(failed.getCause());
@@ -198,34 +200,35 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /** Records the current step, and cancels it if the caller has cancelled this stage meanwhile. */
-    private void beginStep(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admitting) {
+    private void beginStep(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admission) {
         synchronized (this) {
             currentDelay = null;
             currentAttempt = attempt;
-            currentAdmission = admitting;
+            currentAdmission = admission;
         }
         if (isCancelled()) {
             Stages.cancel(attempt, true);
-            Stages.cancel(admitting, true);
+            Stages.cancel(admission, true);
         }
     }
 
     /**
-     * Ends the current attempt or delay. No lock is held meanwhile, because ending it may run the application's code.
+     * Cancels the current delay or admission, or ends the current attempt in the given way. No lock is held meanwhile,
+     * because that may run the application's code.
      */
     private void endCurrentStep(Consumer<@Nullable CompletionStage<?>> endAttempt) {
-        Cancellable wait;
+        Cancellable delay;
         CompletionStage<?> attempt;
-        CompletionStage<?> admitting;
+        CompletionStage<?> admission;
         synchronized (this) {
-            wait = currentDelay;
+            delay = currentDelay;
             attempt = currentAttempt;
-            admitting = currentAdmission;
+            admission = currentAdmission;
         }
-        if (wait != null) {
-            wait.cancel();
+        if (delay != null) {
+            delay.cancel();
         }
-        Stages.cancel(admitting, true);
+        Stages.cancel(admission, true);
         endAttempt.accept(attempt);
     }
 
@@ -233,7 +236,7 @@ public final class GuardedStage extends DependentStage<Object> {
     private void resume(Runnable next) {
         Runnable step = isDone() ? onAbandoned : next;
         try {
-            carried.run(() -> {
+            context.run(() -> {
                 step.run();
                 return null;
             });

@@ -21,7 +21,8 @@ import java.util.List;
 
 /**
  * Reports policies that can never act, in the cases that the weaver cannot detect: where the configuration is the
- * cause, or the policy is in a {@link Guard}.
+ * cause, or the policy is in a {@link Guard}. For a woven method, it omits the problems that the annotations have as
+ * written, since the weaver has reported these. The exception is an unused key, which the weaver does not check.
  */
 final class IdlePolicies {
     private IdlePolicies() {}
@@ -31,7 +32,7 @@ final class IdlePolicies {
      *
      * @param inForce their effective annotations, outermost first
      */
-    static void report(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
+    static void report(Guarded method, List<Annotation> inForce, Environment environment, Overrides settings) {
         if (method.isIntercepted()) {
             return; // The exception lists of an intercepted method differ from those that the checks below expect.
         }
@@ -41,36 +42,39 @@ final class IdlePolicies {
                     .configuration()
                     .withoutEffect(
                             method.site(),
-                            configured,
+                            settings,
                             new Found(
                                     "Key",
                                     "parameter",
                                     "is used by no policy, so calls with different keys share their limits and locks; set scope = KEY, or remove @Key"));
         }
-        // Except for the key, the weaver has checked the annotations, and no setting has changed them.
-        if (isCheckedByWeaver && !configured.isUsed()) {
-            return;
+        if (isCheckedByWeaver && !settings.isUsed()) {
+            return; // The annotations are in force as written.
         }
         List<Found> found = problems(inForce);
         if (isCheckedByWeaver && !found.isEmpty()) {
-            // The weaver has already reported the problems of the annotations as written.
             found.removeAll(problems(asWritten(method, inForce)));
         }
-        if (configured.changesLists()) {
+        if (settings.changesLists()) {
+            // Settings have replaced lists of exceptions, so add the problems that the written lists do not have.
             List<Found> inLists = ConfiguredFailures.among(inForce);
             inLists.removeAll(ConfiguredFailures.among(asWritten(method, inForce)));
             found.addAll(inLists);
         }
         for (Found each : found) {
-            environment.configuration().withoutEffect(method.site(), configured, each);
+            environment.configuration().withoutEffect(method.site(), settings, each);
         }
     }
 
+    /** Returns whether a method has a key that nothing uses. A workflow uses its key to identify its run. */
     private static boolean hasUnusedKey(Guarded method, List<Annotation> inForce) {
         return method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce);
     }
 
-    /** Returns whether some policies could use a key, and none does. */
+    /**
+     * Returns whether some policies could use a key, and none does. The type tests load annotation classes, but only
+     * for a method with a key.
+     */
     private static boolean ignoresKey(List<Annotation> inForce) {
         List<Object> scopes = inForce.stream()
                 .filter(each -> each instanceof CircuitBreaker
@@ -129,6 +133,7 @@ final class IdlePolicies {
         }
     }
 
+    /** Tests the type of an annotation by name. Precedes {@code instanceof}, so that only types in use are loaded. */
     private static boolean isA(String policy, Annotation annotation) {
         return annotation.annotationType().getSimpleName().equals(policy);
     }
@@ -136,11 +141,16 @@ final class IdlePolicies {
     /**
      * Finds exception lists that leave no failure for the policy to handle.
      *
-     * @param on the name of the attribute whose value is {@code listed}
-     * @param except the name of the attribute whose value is {@code excepted}
+     * @param listedName the name of the attribute whose value is {@code listed}
+     * @param exceptedName the name of the attribute whose value is {@code excepted}
      */
     private static void checkFailures(
-            Annotation policy, String on, Class<?>[] listed, String except, Class<?>[] excepted, List<Found> found) {
+            Annotation policy,
+            String listedName,
+            Class<?>[] listed,
+            String exceptedName,
+            Class<?>[] excepted,
+            List<Found> found) {
         for (Class<?> each : listed) {
             if (!covers(excepted, each)) {
                 return;
@@ -148,16 +158,17 @@ final class IdlePolicies {
         }
         String name = policy.annotationType().getSimpleName();
         if (listed.length == 0) {
-            found.add(new Found(name, on, "is empty, so the policy never applies; list classes or remove it"));
+            found.add(new Found(name, listedName, "is empty, so the policy never applies; list classes or remove it"));
         } else {
             found.add(new Found(
                     name,
-                    except,
-                    "covers everything in " + on
+                    exceptedName,
+                    "covers everything in " + listedName
                             + " and takes precedence, so the policy never applies; narrow it or remove it"));
         }
     }
 
+    /** Returns whether a list has a class or one of its supertypes. */
     private static boolean covers(Class<?>[] list, Class<?> failure) {
         for (Class<?> each : list) {
             if (each.isAssignableFrom(failure)) {

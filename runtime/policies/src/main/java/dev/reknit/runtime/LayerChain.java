@@ -45,10 +45,13 @@ final class LayerChain {
     /** The outermost layer that the first attempt has already left; the number of layers if it left none. */
     private final int firstLeft;
 
-    /** The index of the current layer. Attempts are made inside the last layer. */
+    /** The layer that is asked for admission or for its decision; during a {@link Step#WAIT}, the one that waits. */
     private int current;
 
-    /** The innermost layer that has admitted the attempt and has not received its outcome. */
+    /**
+     * The innermost layer that has admitted the attempt and has not received its outcome. Only {@link #cancelled} reads
+     * it, so each step that can pause keeps it up to date.
+     */
     private int innermostEntered;
 
     /**
@@ -57,10 +60,10 @@ final class LayerChain {
     private volatile int abandonedBy = NO_LAYER;
 
     /** The failure that a layer has replaced with a stage; null while there is no such stage. */
-    private @Nullable Throwable replaced;
+    private @Nullable Throwable replacedFailure;
 
     /** The stage that must complete before the layer at {@link #current} admits the attempt. */
-    private @Nullable CompletionStage<?> admission;
+    private @Nullable CompletionStage<?> pendingAdmission;
 
     /** The delay of the latest {@link Step#WAIT}. */
     private long waitNanos;
@@ -72,7 +75,7 @@ final class LayerChain {
      * Selects the failures that must be passed on to the owner of the caller's transaction; null outside of a
      * transaction.
      */
-    private final @Nullable Predicate<Throwable> ofCallersTransaction;
+    private final @Nullable Predicate<Throwable> belongsToCallersTransaction;
 
     /** Whether the outcome is a policy's rejection, so that the attempt has changed nothing. */
     private boolean outcomeIsRejection;
@@ -81,7 +84,7 @@ final class LayerChain {
     enum Step {
         /** Make an attempt, then call {@link #ended}. */
         ATTEMPT,
-        /** Wait for {@link #admission()}, then call {@link #admitted} or {@link #rejected}. */
+        /** Wait for {@link #pendingAdmission()}, then call {@link #admitted} or {@link #rejected}. */
         ADMISSION,
         /** Wait {@link #waitNanos()}, then call {@link #proceed}, or {@link #interrupted} if the wait is cut short. */
         WAIT,
@@ -104,11 +107,11 @@ final class LayerChain {
         this.firstLeft = outermostWith(Admission.LEFT, way, tickets);
         this.current = layers.length - 1;
         this.innermostEntered = innermostOfFirstAttempt();
-        this.ofCallersTransaction =
+        this.belongsToCallersTransaction =
                 ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joinedTransactions(run, body);
     }
 
-    /** Returns the value of {@link #ofCallersTransaction}, combined from the transactions of all containers. */
+    /** Returns the value of {@link #belongsToCallersTransaction}, combined from the transactions of all containers. */
     private static @Nullable Predicate<Throwable> joinedTransactions(Run run, @Nullable Attempt body) {
         Predicate<Throwable> any = null;
         for (ContainerTransactions each : ContainerTransactions.OPEN) {
@@ -157,7 +160,7 @@ final class LayerChain {
     Step firstReturned(@Nullable Object result) {
         run.succeed(result);
         current = innermostOfFirstAttempt();
-        if (areLeft()) {
+        if (hasLeftInnerLayers()) {
             // The layers that were left on the fast path do not see the result, so count their success here.
             plan.successes(firstLeft).forEach(Counter::increment);
         }
@@ -167,7 +170,7 @@ final class LayerChain {
     /**
      * Returns whether the first attempt has already left some policies, so that only the outer policies are consulted.
      */
-    boolean areLeft() {
+    boolean hasLeftInnerLayers() {
         return firstLeft < layers.length;
     }
 
@@ -182,25 +185,29 @@ final class LayerChain {
     /** Continues outward after the stage that a layer supplied has completed. */
     Step answered() {
         Throwable failure = run.failure();
-        if (failure != null && replaced != null) {
-            Suppressed.add(failure, replaced);
+        if (failure != null && replacedFailure != null) {
+            Suppressed.add(failure, replacedFailure);
         }
-        replaced = null;
+        replacedFailure = null;
         return settle();
     }
 
     /** Passes the outcome outward, starting at the current layer. */
     Step settle() {
         Throwable failure = run.failure();
+        // A policy has caused the failure without rejecting this attempt, for example by rejecting a nested call. A
+        // breaker must learn of that, because its rejection then does not prove that this call was not executed.
         if (failure != null && !outcomeIsRejection && FailureMatcher.isCausedByPolicy(failure)) {
-            notifyAdmissions(failure);
+            notifyBreakersAndBulkheads(failure);
         }
         while (current >= 0) {
-            Throwable before = run.failure();
+            Throwable received = run.failure();
             innermostEntered = current - 1;
-            if (before instanceof UnguardedFailure || mustPassOn(before)) {
+            if (received instanceof UnguardedFailure || mustPassOn(received)) {
                 // This layer must not act on the failure, so it only releases what it holds.
-                leaveWithoutOutcome(layers[current--]);
+                Layer skipped = layers[current];
+                current--;
+                leaveWithoutOutcome(skipped);
                 continue;
             }
             long decision = passOutcome(layers[current]);
@@ -212,7 +219,7 @@ final class LayerChain {
             }
             current--;
             if (decision == Layer.AWAIT && run.method().asynchronous()) {
-                replaced = before;
+                replacedFailure = received;
                 return Step.AWAIT;
             }
         }
@@ -223,8 +230,8 @@ final class LayerChain {
         return Step.DONE;
     }
 
-    /** Passes a failure, and each exception reachable from it, to the layers that grant admissions. */
-    private void notifyAdmissions(Throwable failure) {
+    /** Passes a failure, and each exception reachable from it, to the layers of breakers and bulkheads. */
+    private void notifyBreakersAndBulkheads(Throwable failure) {
         for (Layer each : layers) {
             if (each instanceof AdmittedAttempt.Source source) {
                 Causes.reachable(failure).forEach(source::failedBy);
@@ -233,16 +240,17 @@ final class LayerChain {
     }
 
     /**
-     * Returns whether a failure must skip the current layer, which would otherwise continue in a transaction that
-     * contains the rows written by the failed attempt.
+     * Returns whether a failure must skip the current layer, because that layer would call again (as a retry, failover
+     * or fallback) in the caller's transaction, which contains the rows of the failed attempt. A rejection has written
+     * none. The steps of a workflow are exempt.
      */
     private boolean mustPassOn(@Nullable Throwable failure) {
-        return ofCallersTransaction != null
+        return belongsToCallersTransaction != null
                 && failure != null
                 && !outcomeIsRejection
                 && run.durableAttempts() == null
                 && plan.callsAgain(current)
-                && ofCallersTransaction.test(failure);
+                && belongsToCallersTransaction.test(failure);
     }
 
     /** Passes the outcome to one layer, and returns its decision as {@link Layer#after} defines it. */
@@ -262,30 +270,30 @@ final class LayerChain {
 
     /** Returns the decision of {@link Layer#after}. An exception of the layer becomes the outcome. */
     private long decide(Layer layer) {
-        Throwable before = run.failure();
+        Throwable received = run.failure();
         try {
             return layer.after();
-        } catch (Throwable own) {
-            if (before != null && before != own) {
-                Suppressed.add(own, before);
+        } catch (Throwable thrown) {
+            if (received != null && received != thrown) {
+                Suppressed.add(thrown, received);
             }
-            run.fail(own);
+            run.fail(thrown);
             return Layer.PASS;
         }
     }
 
     /** Passes the outcome on, but lets the layer release its permit only when a stage has completed. */
     private static long holdPermitUntil(Layer layer, CompletableFuture<?> until) {
-        Runnable end = layer.abandoned();
-        if (end != null) {
-            var unused = until.whenComplete((ignored, also) -> end.run());
+        Runnable release = layer.abandoned();
+        if (release != null) {
+            var unused = until.whenComplete((ignored, also) -> release.run());
         }
         return Layer.PASS;
     }
 
     // ---- inward: admitting an attempt
 
-    /** Admits the next attempt after a delay. */
+    /** Admits the next attempt after a {@link Step#WAIT}, unless there was a delay and the container is closing. */
     Step proceed() {
         if (waitNanos > 0 && run.isStopped()) {
             return interrupted();
@@ -305,7 +313,7 @@ final class LayerChain {
         for (current = from; current < layers.length; current++) {
             innermostEntered = current - 1;
             try {
-                admission = layers[current].before();
+                pendingAdmission = layers[current].before();
             } catch (Throwable rejection) {
                 return rejected(rejection);
             }
@@ -314,8 +322,8 @@ final class LayerChain {
                 current--;
                 return settle();
             }
-            if (admission != null) {
-                admission = waiting(admission);
+            if (pendingAdmission != null) {
+                pendingAdmission = waiting(pendingAdmission);
                 return Step.ADMISSION;
             }
         }
@@ -324,8 +332,8 @@ final class LayerChain {
     }
 
     /** Passes a pending admission through {@link Layer#waiting} of the outer layers. */
-    private CompletionStage<?> waiting(CompletionStage<?> entrance) {
-        CompletionStage<?> followed = entrance;
+    private CompletionStage<?> waiting(CompletionStage<?> admission) {
+        CompletionStage<?> followed = admission;
         for (int i = current - 1; i >= 0; i--) {
             followed = layers[i].waiting(followed);
         }
@@ -338,23 +346,23 @@ final class LayerChain {
     }
 
     /** Returns the stage to wait for before the attempt is made. */
-    CompletionStage<?> admission() {
-        if (admission == null) {
+    CompletionStage<?> pendingAdmission() {
+        if (pendingAdmission == null) {
             throw new IllegalStateException("nothing to wait for");
         }
-        return admission;
+        return pendingAdmission;
     }
 
-    /** Continues inward after the current layer's {@link #admission()} has completed. */
+    /** Continues inward after the current layer's {@link #pendingAdmission()} has completed. */
     Step admitted() {
-        admission = null;
+        pendingAdmission = null;
         return admit(current + 1);
     }
 
     /** Passes a rejection by the current layer outward. */
     Step rejected(Throwable rejection) {
-        if (admission != null) {
-            admission = null;
+        if (pendingAdmission != null) {
+            pendingAdmission = null;
             // An outer layer may have stopped waiting just as this layer admitted the attempt.
             leaveWithoutOutcome(layers[current]);
         }
@@ -397,8 +405,8 @@ final class LayerChain {
         return attempt;
     }
 
-    /** Returns the admissions that breakers and bulkheads have granted to the running attempt. */
-    AdmittedAttempt[] admissions() {
+    /** Returns the running attempt as each breaker and bulkhead has admitted it. */
+    AdmittedAttempt[] admittedAttempts() {
         AdmittedAttempt[] all = AdmittedAttempt.NONE;
         for (Layer each : layers) {
             AdmittedAttempt admitted = each instanceof AdmittedAttempt.Source source ? source.admitted() : null;
@@ -420,13 +428,13 @@ final class LayerChain {
         return followed;
     }
 
-    /** See {@link Run#abandon}. */
+    /** Makes the layers inside the given one release what they hold when the attempt ends; see {@link Run#abandon}. */
     void abandon(Layer by, CompletionStage<?> running) {
         int inner = layers.length - 1;
         while (inner >= 0 && layers[inner] != by) {
-            Runnable end = layers[inner].abandoned();
-            if (end != null) {
-                running.whenComplete((ignored, also) -> end.run());
+            Runnable release = layers[inner].abandoned();
+            if (release != null) {
+                running.whenComplete((ignored, also) -> release.run());
             }
             inner--;
         }
@@ -448,8 +456,8 @@ final class LayerChain {
      */
     void cancelled() {
         run.cancelled();
-        int innermostAsked = admission == null ? innermostEntered : current;
-        admission = null;
+        int innermostAsked = pendingAdmission == null ? innermostEntered : current;
+        pendingAdmission = null;
         // The layers inside one that has abandoned the attempt have already been notified.
         int from = abandonedBy == NO_LAYER ? innermostAsked : Math.min(innermostAsked, abandonedBy);
         innermostEntered = NO_LAYER;
@@ -458,10 +466,11 @@ final class LayerChain {
         }
     }
 
+    /** Makes a layer release what it holds at once, without a decision. */
     private static void leaveWithoutOutcome(Layer layer) {
-        Runnable end = layer.abandoned();
-        if (end != null) {
-            end.run();
+        Runnable release = layer.abandoned();
+        if (release != null) {
+            release.run();
         }
     }
 }

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * then, plans are built from annotations alone. Like the configuration, this class examines each source once.
  * Thread-safe.
  *
- * <p>It is itself the listener of the configuration and the task of the watching thread, because lambdas would slow
+ * <p>The system environment must notice a file that appears later. So its first plan starts the <i>watching thread</i>,
+ * which waits in {@link #run} until there is a configuration to do the polling.
+ *
+ * <p>This object is itself the listener of the configuration and the task of that thread, because lambdas would slow
  * down the first call.
  */
 final class LazyConfiguration implements Runnable, Consumer<Object> {
@@ -35,10 +38,13 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
     @GuardedBy("this")
     private final Set<ClassLoader> loadersWithoutFile = Collections.newSetFromMap(new WeakHashMap<>());
 
+    /** Whether a probe has found no settings in the sources that all class loaders share. */
     @GuardedBy("this")
     private boolean processHasNoSettings;
 
+    /** Whether the watching thread has been started. */
     private volatile boolean watching;
+
     private volatile long firstPollNanos;
 
     LazyConfiguration(Environment environment) {
@@ -91,20 +97,21 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
         Configuration needed = isUnneeded(loader) ? null : get();
         if (environment == Environment.system() && !watching) {
             // The configuration may publish events, so it is asked outside of the lock.
-            watch(needed == null ? POLL_NANOS : needed.deferFirstPoll());
+            startWatching(needed == null ? POLL_NANOS : needed.deferFirstPoll());
         }
         return needed;
     }
 
+    /** Returns whether the configuration does not exist, and need not be created for a class loader. */
     private boolean isUnneeded(@Nullable ClassLoader loader) {
-        return configuration == null && findsNoSettings(loader);
+        return configuration == null && probeFindsNoSettings(loader);
     }
 
     /**
-     * Returns whether no source has settings for a class loader. Uses the same lock as {@link #create}, so that the
-     * configuration knows of every loader that was found empty.
+     * Returns whether no source has settings for a class loader, and remembers the sources that are empty. Uses the
+     * same lock as {@link #create}, so that the configuration knows of every loader that was found empty.
      */
-    private synchronized boolean findsNoSettings(@Nullable ClassLoader loader) {
+    private synchronized boolean probeFindsNoSettings(@Nullable ClassLoader loader) {
         if (configuration != null) {
             return false;
         }
@@ -127,9 +134,9 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
      *
      * @param nanos the time until that poll; 0 if polling is off, or has begun
      */
-    private synchronized void watch(long nanos) {
+    private synchronized void startWatching(long nanos) {
         if (!watching && nanos > 0) {
-            // A sleeping thread would retain an application that has been undeployed.
+            // Limit the sleep in a web application, which the thread would retain after it has been undeployed.
             firstPollNanos = Unloading.IS_POSSIBLE ? Math.min(nanos, POLL_NANOS) : nanos;
             Daemons.create("reknit-config", this).start();
             watching = true;

@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link Resilient} is a special case: it stands for several policy annotations, its <i>parts</i>, which
  * {@link ResilientPolicies} creates. A part applies only if that annotation is neither written nor carried.
+ *
+ * <p>Three searches follow the carriers: {@link #by} finds an annotation with its values, {@link #bearer} the place
+ * where it is written, and {@link #mentionedBy} only the names of all annotations. Each remembers the carriers that it
+ * has {@code seen}, because they may form a cycle.
  */
 final class MetaAnnotations {
     private static final String ALIAS = "AliasFor";
@@ -45,7 +49,7 @@ final class MetaAnnotations {
             return own;
         }
         if (bearer(element, type) != null) {
-            return carriedBy(element.getDeclaredAnnotations(), type, new HashSet<>());
+            return findCarried(element.getDeclaredAnnotations(), type, new HashSet<>());
         }
         Annotation resilient = isPart(element, type) ? by(element, Resilient.class) : null;
         return resilient == null ? null : ResilientPolicies.part(resilient, type);
@@ -58,7 +62,11 @@ final class MetaAnnotations {
                 && bearer(element, type) == null;
     }
 
-    private static <A extends Annotation> @Nullable A carriedBy(
+    /**
+     * Searches the annotations that the candidates carry, depth first. Each level takes the values of its carrier
+     * before the search descends, so values pass through several carriers.
+     */
+    private static <A extends Annotation> @Nullable A findCarried(
             Annotation[] candidates, Class<A> type, Set<Class<?>> seen) {
         for (Annotation each : candidates) {
             Class<? extends Annotation> carrier = each.annotationType();
@@ -72,7 +80,7 @@ final class MetaAnnotations {
                     return type.cast(carried[i]);
                 }
             }
-            A deeper = carriedBy(carried, type, seen);
+            A deeper = findCarried(carried, type, seen);
             if (deeper != null) {
                 return deeper;
             }
@@ -103,7 +111,7 @@ final class MetaAnnotations {
     /** Returns the simple names of Reknit's annotations on an element or its carriers, and of their parts. */
     static Set<String> mentionedBy(AnnotatedElement element) {
         Set<String> names = new HashSet<>();
-        collect(element, names, new HashSet<>());
+        collectNames(element, names, new HashSet<>());
         if (names.contains(RESILIENT)) {
             for (Class<?> each : ResilientPolicies.PARTS) {
                 names.add(each.getSimpleName());
@@ -112,13 +120,13 @@ final class MetaAnnotations {
         return names;
     }
 
-    private static void collect(AnnotatedElement element, Set<String> names, Set<Class<?>> seen) {
+    private static void collectNames(AnnotatedElement element, Set<String> names, Set<Class<?>> seen) {
         for (Annotation each : element.getDeclaredAnnotations()) {
             Class<?> type = each.annotationType();
             if (Declared.isOurs(type)) {
                 names.add(type.getSimpleName());
             } else if (mayCarry(type) && seen.add(type)) {
-                collect(type, names, seen);
+                collectNames(type, names, seen);
             }
         }
     }

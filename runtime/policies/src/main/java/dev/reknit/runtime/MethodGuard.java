@@ -19,20 +19,23 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>An aspect gets its guard from {@link #of}, and a proxy around a woven method from {@link #outside}. The engine
- * passes each call as an object, so the guarded class needs no generated members. The object also runs the body,
- * because the body's name would depend on AspectJ's compiler, and entering the method again would slow every call.
+ * passes each call as a {@link Call} that can run the body. So the guarded class needs no generated members, and the
+ * runtime depends neither on the name that AspectJ gives the body nor on entering the method again, which is slow.
  *
  * @hidden Internal; not part of the API.
  */
 public final class MethodGuard {
     private final Class<?> owner;
+
+    /** Finds and caches the {@link Way}, the resolved policy chain, for each receiver class. */
     private final Gate gate;
+
     private final boolean returnsStage;
 
     /** Whether the declared result type is so general that each result has to be checked for deferred work. */
     private final boolean returnsObject;
 
-    /** The bypass of the woven policies; null unless the method is woven. */
+    /** Lets attempts skip the woven policies; null unless {@link #outside} has created this guard. */
     private @Nullable Bypass bypass;
 
     private MethodGuard(Class<?> owner, Gate gate, boolean returnsStage, boolean returnsObject) {
@@ -88,6 +91,7 @@ public final class MethodGuard {
                 Gate.of(new GuardTarget.Found(method), Way.SLOTS),
                 method.asynchronous() && method.deferred() == null,
                 method.method().getReturnType() == Object.class);
+        // The guard has a gate of its own. Find the one in the woven class, whose policies the attempts must skip.
         guard.bypass = FastPaths.gates().stream()
                 .filter(each -> each.target() instanceof GuardTarget.Named named
                         && named.lookup().lookupClass() == guard.owner
@@ -140,20 +144,20 @@ public final class MethodGuard {
      */
     public @Nullable Object call(Call call) throws Throwable {
         Object self = call.self();
-        Object result = guarded(call, self);
+        Object result = runPolicies(call, self);
         if (returnsObject) {
             gate.look(self, result); // Reports a result, such as a future, whose work the policies cannot guard.
         }
         return result;
     }
 
-    private @Nullable Object guarded(Call call, @Nullable Object self) throws Throwable {
-        // The gate caches the policy chain of the declaring class separately from that of a subclass.
+    private @Nullable Object runPolicies(Call call, @Nullable Object self) throws Throwable {
+        // ownWay() is the faster lookup for a receiver of the declaring class itself.
         Way way = self != null && self.getClass() == owner ? gate.ownWay(self) : gate.way(self);
         if (!way.isQuiet()) {
             return SharedPath.call(gate, way, returnsStage, self, key(way, call), call);
         }
-        // No policy needs to see a success, so the body runs without admissions.
+        // No policy needs to see a success, so the body runs without admissions, and there are no tickets.
         Object result;
         try {
             result = call.make();

@@ -22,34 +22,35 @@ import org.jspecify.annotations.Nullable;
  * searched, because an application's observers are visible neither to an agent's runtime nor to another application.
  */
 final class Observers implements Runnable {
+    /** The delay of a search, which keeps it from slowing down the start of the application. */
     private static final long DELAY_MILLIS = 500;
 
     /** The loaders that were seen. Weak, like the other collections, so that they can be unloaded. */
-    @GuardedBy("KNOWN")
-    private static final Set<@Nullable ClassLoader> KNOWN = Collections.newSetFromMap(new WeakHashMap<>());
+    @GuardedBy("SEEN_LOADERS")
+    private static final Set<@Nullable ClassLoader> SEEN_LOADERS = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** The loaders that have yet to be searched. */
-    @GuardedBy("KNOWN")
-    private static final List<WeakReference<@Nullable ClassLoader>> AWAITED = new ArrayList<>();
+    /** The loaders that have yet to be searched. Whoever adds the first one schedules the search. */
+    @GuardedBy("SEEN_LOADERS")
+    private static final List<WeakReference<@Nullable ClassLoader>> PENDING_LOADERS = new ArrayList<>();
 
     /** The classes of the observers that must not be started again. */
-    private static final Set<Class<?>> BEGUN =
+    private static final Set<Class<?>> STARTED_OBSERVERS =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private Observers() {}
 
     /**
-     * Schedules a search for observers in half a second, if this is the first plan of its class loader.
+     * Schedules a search for observers in half a second, if this is the first plan or store of its class loader.
      *
-     * @param owner the class of the method
+     * @param owner the application class that it belongs to
      */
     static void planned(Class<?> owner) {
-        synchronized (KNOWN) {
-            if (!KNOWN.add(owner.getClassLoader())) {
+        synchronized (SEEN_LOADERS) {
+            if (!SEEN_LOADERS.add(owner.getClassLoader())) {
                 return;
             }
-            AWAITED.add(new WeakReference<>(owner.getClassLoader()));
-            boolean isSearchScheduled = AWAITED.size() > 1;
+            PENDING_LOADERS.add(new WeakReference<>(owner.getClassLoader()));
+            boolean isSearchScheduled = PENDING_LOADERS.size() > 1;
             if (isSearchScheduled) {
                 return;
             }
@@ -67,21 +68,21 @@ final class Observers implements Runnable {
                 SystemTime.scheduleUpkeep(SystemTime.INSTANCE, 0, this);
                 return;
             }
-            List<WeakReference<@Nullable ClassLoader>> asked;
-            synchronized (KNOWN) {
-                asked = List.copyOf(AWAITED);
-                AWAITED.clear();
+            List<WeakReference<@Nullable ClassLoader>> due;
+            synchronized (SEEN_LOADERS) {
+                due = List.copyOf(PENDING_LOADERS);
+                PENDING_LOADERS.clear();
             }
-            boolean isFirstSearch = BEGUN.isEmpty();
+            boolean isFirstSearch = STARTED_OBSERVERS.isEmpty();
             if (isFirstSearch) {
                 List<Observer> builtIn = Parts.of(Observer.class, "jmx.JmxObserver");
-                builtIn.forEach(each -> BEGUN.add(each.getClass()));
+                builtIn.forEach(each -> STARTED_OBSERVERS.add(each.getClass()));
                 begin(builtIn, Environment.system());
             }
-            for (WeakReference<@Nullable ClassLoader> each : asked) {
+            for (WeakReference<@Nullable ClassLoader> each : due) {
                 ClassLoader loader = each.get();
                 if (loader != null) {
-                    begin(unstarted(loader), Environment.system());
+                    begin(claimUnstarted(loader), Environment.system());
                 }
             }
         } catch (Throwable failure) {
@@ -89,8 +90,8 @@ final class Observers implements Runnable {
         }
     }
 
-    /** Instantiates the observers of a class loader that have not been started. */
-    private static List<Observer> unstarted(ClassLoader loader) {
+    /** Instantiates the observers of a class loader that have not been started, and records them as started. */
+    private static List<Observer> claimUnstarted(ClassLoader loader) {
         List<Observer> found = new ArrayList<>();
         Providers<Observer> all = new Providers<>(Observer.class, loader);
         while (true) {
@@ -99,7 +100,7 @@ final class Observers implements Runnable {
                     return found;
                 }
                 Provider<Observer> next = all.next();
-                if (BEGUN.add(next.type())) {
+                if (STARTED_OBSERVERS.add(next.type())) {
                     found.add(next.get());
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {

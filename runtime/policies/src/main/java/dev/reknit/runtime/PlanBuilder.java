@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The builder asks {@link Guarded#mentions} before it names an annotation's class, so that unused annotations are
  * not loaded.
+ *
+ * <p>A <i>guard</i> is a chain of policies around a lambda. A <i>qualifier</i>, {@link Classify} or {@link Idempotent},
+ * adds no policy, but changes how the policies judge a call.
  */
 final class PlanBuilder {
     private final Guarded method;
@@ -43,37 +46,40 @@ final class PlanBuilder {
     private final PlanContext context;
 
     /** The settings that override the annotations; null to use them as written. */
-    private final @Nullable Overrides configured;
+    private final @Nullable Overrides settings;
 
-    /** The annotations as configured, by simple name. */
+    /**
+     * The annotations as configured, by simple name. {@link #create} adds that of each policy, outermost first, and
+     * {@link #classification} adds {@link Classify}.
+     */
     private final Map<String, Annotation> effective = new LinkedHashMap<>();
 
     private PlanBuilder(
-            Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides configured) {
+            Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides settings) {
         this.method = method;
         this.receiverClass = receiverClass;
         this.environment = environment;
         this.context = context(method, receiverClass, environment);
-        this.configured = configured;
+        this.settings = settings;
     }
 
     /**
      * Builds a plan, without activating it.
      *
      * @param receiverClass the receiver's class; null for a static method
-     * @param configured the settings that override the annotations; null to use them as written
+     * @param settings the settings that override the annotations; null to use them as written
      * @throws IllegalArgumentException if an annotation has a value that is not allowed
      */
     static Plan link(
-            Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides configured) {
-        return new PlanBuilder(method, receiverClass, environment, configured).build();
+            Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides settings) {
+        return new PlanBuilder(method, receiverClass, environment, settings).build();
     }
 
     static PlanContext context(Guarded method, @Nullable Class<?> receiverClass, Environment environment) {
         return new PlanContext(method, method.bean(receiverClass), environment);
     }
 
-    /** Returns whether a method is a workflow or a step. */
+    /** Returns whether a method is a workflow or a step, whose outcome a store records. */
     static boolean isRecorded(Guarded method) {
         return isWorkflow(method) || isStep(method);
     }
@@ -97,9 +103,9 @@ final class PlanBuilder {
 
     private Plan build() {
         List<PolicyFactory<?>> factories = PolicyFactories.of(method);
-        reportMissing(factories);
-        if (configured != null) {
-            selectConfiguration(configured);
+        checkWovenAnnotations(factories);
+        if (settings != null) {
+            selectConfiguration(settings);
         }
         // Create the policies, except those that are left to an overriding method of the receiver's class.
         Set<String> leftToSubclass = method.leftToOverrides(receiverClass);
@@ -108,17 +114,18 @@ final class PlanBuilder {
         List<String> defaultOrder = method.order(List.copyOf(byName.keySet()));
         List<Policy> policies = new ArrayList<>();
         List<Annotation> annotations = new ArrayList<>();
-        for (String each : configured == null ? defaultOrder : configured.order(defaultOrder)) {
+        for (String each : settings == null ? defaultOrder : settings.order(defaultOrder)) {
             policies.add(Objects.requireNonNull(byName.get(each)));
             annotations.add(Objects.requireNonNull(effective.get(each)));
         }
         if (needsIdleCheck()) {
-            IdlePolicies.report(method, annotations, environment, overrides());
+            IdlePolicies.report(method, annotations, environment, settingsOrNone());
         }
         if (!method.isWoven() && method.mentions(MetaAnnotations.RESILIENT)) {
             reportReplacedAttributes();
         }
-        // The remaining steps add internal policies, which are not created by a factory.
+        // The remaining steps add internal policies, which are not created by a factory. A method with only @Idempotent
+        // needs one, because only a call with a plan can keep its enclosing calls from being retried.
         if (policies.isEmpty() && declaresIdempotency()) {
             policies.add(new IdempotencyCheck());
         }
@@ -128,27 +135,27 @@ final class PlanBuilder {
         if (isRecordedHere) {
             addWorkflow(policies);
         }
-        return new Plan(policies, classification, effective, configured);
+        return new Plan(policies, classification, effective, settings);
     }
 
     // ---- the policies of annotations
 
     /** Selects the method's own named configuration, else that of the object's class, else an inherited one. */
-    private void selectConfiguration(Overrides configured) {
+    private void selectConfiguration(Overrides settings) {
         boolean mayBeNamed = mayNameConfiguration(method, context.bean());
-        Configured named = mayBeNamed ? method.annotation(Configured.class) : null;
-        boolean onMethod = named != null && method.isOfMethod(Configured.class);
+        Configured selection = mayBeNamed ? method.annotation(Configured.class) : null;
+        boolean onMethod = selection != null && method.isOfMethod(Configured.class);
         Configured ofClass = mayBeNamed && !onMethod ? configurationOfBean() : null;
         if (ofClass != null) {
-            named = ofClass;
+            selection = ofClass;
         }
-        Optional<String> problem = configured.select(named == null ? "" : named.value(), onMethod);
+        Optional<String> problem = settings.select(selection == null ? "" : selection.value(), onMethod);
         if (problem.isPresent()) {
             environment
                     .configuration()
                     .withoutEffect(
                             method.site(),
-                            configured,
+                            settings,
                             new UnreachedDurations.Found("Configured", "value", problem.get()));
         }
     }
@@ -192,11 +199,11 @@ final class PlanBuilder {
         String name = factory.annotation().getSimpleName();
         // A guard may name the settings of another library that its policy takes. The first test keeps the class of
         // guards from being loaded for a woven method.
-        String imported = !(method instanceof GuardedMethod) && method instanceof GuardedLambda lambda
+        String importedInstance = !(method instanceof GuardedMethod) && method instanceof GuardedLambda lambda
                 ? lambda.importedName(factory.annotation())
                 : null;
-        if (configured != null && imported != null) {
-            configured.importAs(name, imported);
+        if (settings != null && importedInstance != null) {
+            settings.importAs(name, importedInstance);
         }
         A annotation = asConfigured(written);
         if (annotation == null) {
@@ -208,12 +215,13 @@ final class PlanBuilder {
 
     /**
      * Returns the values that a policy needs besides the attributes of its annotation. They come from settings, from
-     * being a part of {@link Resilient}, and from a retry that was created earlier.
+     * being a part of {@link Resilient}, and from the retry. The last apply to the retry and the policies inside it,
+     * since only these are created once it is in {@link #effective}.
      */
     private Map<String, Object> options(Class<? extends Annotation> policy, Annotation written) {
-        Map<String, Object> options = configured == null
+        Map<String, Object> options = settings == null
                 ? Map.of()
-                : configured.options(written, method.isOfMethod(policy), new Explicit(method, written));
+                : settings.options(written, method.isOfMethod(policy), new Explicit(method, written));
         // The marker is no attribute. Among the explicit names, it shows that the policy is a part of @Resilient.
         if (method.mentions(MetaAnnotations.RESILIENT)
                 && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
@@ -228,9 +236,9 @@ final class PlanBuilder {
 
     /** Returns an annotation with the configured values applied; null if the configuration disables the annotation. */
     private <A extends Annotation> @Nullable A asConfigured(A written) {
-        return configured == null
+        return settings == null
                 ? written
-                : configured.apply(written, method.isOfMethod(written.annotationType()), new Explicit(method, written));
+                : settings.apply(written, method.isOfMethod(written.annotationType()), new Explicit(method, written));
     }
 
     /** Supplies the names of the attributes that are written in an annotation. */
@@ -265,6 +273,7 @@ final class PlanBuilder {
         if (classify != null) {
             effective.put("Classify", classify);
         }
+        // The woven rollback examines results only if the code has @Classify.
         if (method.annotation(Classify.class) == null
                 && classification.inspectsResults()
                 && (method.annotation(Checkpointed.class) != null || method.annotation(Atomic.class) != null)) {
@@ -276,7 +285,7 @@ final class PlanBuilder {
 
     /** Returns false only if neither the code nor a setting names an annotation. */
     private boolean mayHave(String qualifier) {
-        return method.mentions(qualifier) || (configured != null && configured.mayMention(qualifier));
+        return method.mentions(qualifier) || (settings != null && settings.mayMention(qualifier));
     }
 
     /**
@@ -287,7 +296,7 @@ final class PlanBuilder {
         if (written != null) {
             return asConfigured(written);
         }
-        return configured == null ? null : configured.unwritten(annotation);
+        return settings == null ? null : settings.unwritten(annotation);
     }
 
     /** Adds the faults that a test injects, and the check of results, where they apply. */
@@ -316,10 +325,10 @@ final class PlanBuilder {
     // ---- reports of policies without effect
 
     /**
-     * Reports a policy that was woven but whose annotation is missing. A tool must have changed the class or the
-     * runtime.
+     * Reports a policy that was woven but whose annotation a tool has removed from the class. Throws if
+     * {@link BackedUp} is present, but its module is not.
      */
-    private void reportMissing(List<PolicyFactory<?>> factories) {
+    private void checkWovenAnnotations(List<PolicyFactory<?>> factories) {
         List<String> found = annotatedPolicies(factories);
         List<String> missing = new ArrayList<>(method.woven());
         missing.removeAll(found);
@@ -366,7 +375,8 @@ final class PlanBuilder {
         if (method.keyParameter() >= 0) {
             return true; // A method with a key, or a guard.
         }
-        return configured != null && (configured.isUsed() || !(method instanceof GuardedMethod));
+        // Settings have changed what the weaver checked, or the weaver has never seen the target.
+        return settings != null && (settings.isUsed() || !(method instanceof GuardedMethod));
     }
 
     /** Reports the attributes of {@link Resilient} that another retry drops. For woven code, the weaver does that. */
@@ -376,12 +386,12 @@ final class PlanBuilder {
         if (resilient == null || retry == null) {
             return;
         }
-        for (String each : dropped(resilient, retry)) {
+        for (String each : droppedAttributes(resilient, retry)) {
             environment
                     .configuration()
                     .withoutEffect(
                             method.site(),
-                            overrides(),
+                            settingsOrNone(),
                             new UnreachedDurations.Found(
                                     "Retry",
                                     each,
@@ -390,14 +400,14 @@ final class PlanBuilder {
     }
 
     /** Returns the attributes for the whole call that {@link Resilient} sets, and the retry does not. */
-    private List<String> dropped(Resilient resilient, Retry retry) {
+    private List<String> droppedAttributes(Resilient resilient, Retry retry) {
         List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
         dropped.retainAll(SyntheticAnnotation.explicit(resilient));
         dropped.removeAll(new Explicit(method, retry).get());
         return dropped;
     }
 
-    private Overrides overrides() {
-        return configured != null ? configured : Overrides.none(method.method(), context.bean());
+    private Overrides settingsOrNone() {
+        return settings != null ? settings : Overrides.none(method.method(), context.bean());
     }
 }

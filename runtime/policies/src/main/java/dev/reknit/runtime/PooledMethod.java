@@ -48,18 +48,22 @@ public final class PooledMethod implements Guarded {
     private final FaultInjection.@Nullable MemberFaults faults;
 
     /**
-     * Whether the implementation in a class of members, or the class that declares it, has {@code @Idempotent(false)}.
+     * By the class of a member: whether its implementation of the method, or the class that declares that, has
+     * {@code @Idempotent(false)}. A default method of an interface does not count.
      */
     private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> member) {
             try {
-                Method own = GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
-                Idempotent declared = MetaAnnotations.by(own, Idempotent.class);
-                declared = declared != null ? declared : MetaAnnotations.by(own.getDeclaringClass(), Idempotent.class);
+                Method implementation =
+                        GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
+                Idempotent declared = MetaAnnotations.by(implementation, Idempotent.class);
+                declared = declared != null
+                        ? declared
+                        : MetaAnnotations.by(implementation.getDeclaringClass(), Idempotent.class);
                 return declared != null
                         && !declared.value()
-                        && !own.getDeclaringClass().isInterface();
+                        && !implementation.getDeclaringClass().isInterface();
             } catch (NoSuchMethodException | LinkageError unknown) {
                 return false;
             }
@@ -100,7 +104,10 @@ public final class PooledMethod implements Guarded {
         return faults == null ? attempt : faults.around(member, attempt);
     }
 
-    /** Returns the tracker that marks first attempts, which are made without a run. */
+    /**
+     * Returns the tracker by which first attempts, which have no run, notify enclosing retries of a call that is not
+     * idempotent.
+     */
     public FirstAttempts firstAttempts() {
         return firstAttempts;
     }
@@ -150,14 +157,19 @@ public final class PooledMethod implements Guarded {
     /** Returns the {@linkplain #deferred deferred} result, which makes a new call each time its work is requested. */
     public Object defer(Supplier<Call> calls) {
         if (deferred instanceof SuspendFunction function) {
+            // A suspend function is called only once, and its adapter needs the continuation among the arguments.
             Call only = calls.get();
-            return defer(function.calledWith(only.arguments()), () -> only);
+            return deferWith(function.calledWith(only.arguments()), () -> only);
         }
-        return defer(Objects.requireNonNull(deferred), calls);
+        return deferWith(Objects.requireNonNull(deferred), calls);
     }
 
-    private <T> T defer(DeferredResult<T> kind, Supplier<Call> calls) {
-        return kind.defer(new DeferredResult.Call<T>() {
+    /**
+     * Creates the deferred result. For each request of its work, the adapter passes {@code work}, which starts an
+     * attempt's result, and {@code rest}, which finds the work that continues after a value.
+     */
+    private <T> T deferWith(DeferredResult<T> adapter, Supplier<Call> calls) {
+        return adapter.defer(new DeferredResult.Call<T>() {
             @Override
             public CompletableFuture<@Nullable Object> make(Function<? super T, ? extends CompletionStage<?>> work) {
                 return make(work, value -> null);
@@ -169,7 +181,7 @@ public final class PooledMethod implements Guarded {
                     Function<? super T, ? extends CompletionStage<?>> work,
                     Function<Object, @Nullable CompletableFuture<?>> rest) {
                 Call call = calls.get();
-                return new DeferredCall(way, kind, call.self(), call.arguments(), call)
+                return new DeferredCall(way, adapter, call.self(), call.arguments(), call)
                         .make(result -> work.apply((T) result), rest);
             }
         });
@@ -201,6 +213,7 @@ public final class PooledMethod implements Guarded {
         return SharedPath.returned(way, asynchronous(), ENTERED, result, call.self(), /* key= */ null, call);
     }
 
+    /** Returns the overloads of a predicate that {@code @Classify} names. */
     List<OutcomePredicate.Overload> predicates(String name) {
         return field.predicates(name, method);
     }

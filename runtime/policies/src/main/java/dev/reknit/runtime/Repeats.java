@@ -48,8 +48,11 @@ final class Repeats {
      */
     private final boolean tracksInnerCalls;
 
-    /** The pool member of the latest attempt; null for a method. */
-    private volatile @Nullable Object member;
+    /**
+     * The pool member that {@link #beginAttempt} or {@link #permits} has last received, for {@link #end}; null for a
+     * method.
+     */
+    private volatile @Nullable Object latestCallee;
 
     /**
      * Whether {@link #decideOnMarking} has judged this call's idempotency before it had an outcome. The outcome may
@@ -68,16 +71,16 @@ final class Repeats {
     /**
      * Creates the instance for a run.
      *
-     * @param entered whether the call has begun on the fast path, where it may already have set marks
+     * @param beganOnFastPath whether the call has begun on the fast path, where it may already have set marks
      */
-    Repeats(Run run, Way way, boolean entered) {
+    Repeats(Run run, Way way, boolean beganOnFastPath) {
         this.run = run;
         this.classification = way.plan().classification();
         this.firstAttempts =
                 run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : way.firstAttempts();
         this.tracksInnerCalls = way.plan().encloses() && !run.method().isIntercepted();
         String name = firstAttempts == null ? way.name() : firstAttempts.name();
-        this.marks = entered ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
+        this.marks = beganOnFastPath ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
     }
 
     static String nameOf(Guarded method) {
@@ -106,8 +109,10 @@ final class Repeats {
      * @throws RefusedCallException if the attempt would repeat a non-idempotent call
      */
     AttemptMark.Binding beginAttempt(@Nullable Object callee) {
-        member = callee;
-        if (decideOnMarking(callee) && !marks.markEnclosing()) {
+        latestCallee = callee;
+        boolean mustMark = decideOnMarking(callee);
+        boolean hasCompetitor = mustMark && !marks.markEnclosing();
+        if (hasCompetitor) {
             marks.unmarkEnclosing();
             refused = true;
             throw new RefusedCallException(run.method().site()
@@ -147,7 +152,7 @@ final class Repeats {
      * @param outcome the exception or result of the last attempt; null if there is none
      */
     boolean permits(Repeat condition, @Nullable Object callee, String instance, @Nullable Object outcome) {
-        member = callee;
+        latestCallee = callee;
         if (condition == Repeat.NEVER) {
             return false;
         }
@@ -198,12 +203,12 @@ final class Repeats {
 
     /** Checks the claim that the call was not executed; returns null if it holds, or the call is idempotent anyway. */
     private @Nullable Objection objectionToNotExecuted(@Nullable Object callee, @Nullable Object outcome) {
-        if (mayFollowRedirect(outcome, callee)) {
+        if (mayHaveBeenRedirected(outcome, callee)) {
             return new Objection(
                     "the status may be that of a redirect's target, after the request was executed",
                     "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE_IDEMPOTENT);
         }
-        if (outcome instanceof Throwable failure && !provesNotSent(failure, callee)) {
+        if (outcome instanceof Throwable failure && !isSafeAfterFailedConnect(failure, callee)) {
             return new Objection(
                     "the client may have sent the request before it failed to connect",
                     "turn off the client's redirects and retries, and set Classify.connectsOnce");
@@ -211,7 +216,7 @@ final class Repeats {
         return null;
     }
 
-    private boolean mayFollowRedirect(@Nullable Object outcome, @Nullable Object callee) {
+    private boolean mayHaveBeenRedirected(@Nullable Object outcome, @Nullable Object callee) {
         return classification.mayHideRedirect(outcome)
                 && idempotency(callee, outcome) != Idempotency.IDEMPOTENT
                 && !new UndeclaredCall(run, callee).followsNoRedirects();
@@ -220,7 +225,7 @@ final class Repeats {
     /**
      * Returns whether a failure to connect is safe to repeat: no request can have been sent, or the call is idempotent.
      */
-    private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
+    private boolean isSafeAfterFailedConnect(Throwable failure, @Nullable Object callee) {
         List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
         return chains.isEmpty()
                 || idempotency(callee, failure) == Idempotency.IDEMPOTENT
@@ -232,8 +237,8 @@ final class Repeats {
         if (!tracksInnerCalls) {
             return null;
         }
-        String marked = marks.executedInnerCall();
-        String inner = marked != null ? marked : searchForUnmarkedCall(condition, outcome);
+        String executed = marks.executedInnerCall();
+        String inner = executed != null ? executed : searchForUnmarkedCall(condition, outcome);
         return inner.isEmpty()
                 ? null
                 : new Objection(
@@ -297,7 +302,7 @@ final class Repeats {
         marks.endAttempts();
         Throwable failure = run.failure();
         // A call without classification settings counts as idempotent, and a refused one has already unmarked.
-        boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(member);
+        boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(latestCallee);
         if (refused || !mayBeUnsafe) {
             return;
         }
@@ -309,7 +314,7 @@ final class Repeats {
         Repeat condition = run.verdict().repeat() == Repeat.NEVER
                 ? Repeat.IF_IDEMPOTENT
                 : run.verdict().repeat();
-        if (ownObjection(condition, member, failure != null ? failure : run.value()) == null) {
+        if (ownObjection(condition, latestCallee, failure != null ? failure : run.value()) == null) {
             marks.unmarkEnclosing();
             return;
         }

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the outermost layer has passed the outcome on, the run {@linkplain #end ends}.
  * </ol>
  *
+ * <p>The first attempt usually runs before the run exists, on the <i>fast path</i>. There, each {@link Admission} that
+ * the call passes issues a <i>ticket</i>, which its layer takes over. A call that <i>detours</i> gets its run before
+ * its first attempt instead.
+ *
  * @apiNote SPI, for authors of extensions.
  */
 public final class Run {
@@ -63,7 +67,7 @@ public final class Run {
     private boolean notStarted;
 
     /** Whether a fallback was used; set by its layer, for meters and traces. */
-    private boolean fallback;
+    private boolean usedFallback;
 
     /** Whether the outcome has passed all layers; see {@link #end}. A cancelled call may never get there. */
     private boolean over;
@@ -90,11 +94,14 @@ public final class Run {
     /** The spans of this call; null unless calls are traced. */
     private final @Nullable CallTrace trace;
 
-    /** The sampling weight of this call's durations; 0 if it is not timed. */
+    /** See {@link #timedFor()}. */
     private final int timedFor;
 
-    /** Whether the meters have counted this call, which they do once, at its end or its cancellation. */
-    private boolean endCounted;
+    /**
+     * Whether the meters and the trace have the end of this call. {@link #end} and {@link #cancelled} can both run for
+     * one call, and only the first reports it.
+     */
+    private boolean isEndReported;
 
     // ---- values that one layer provides for another
 
@@ -131,21 +138,21 @@ public final class Run {
         this.trace = way.plan().isEmpty() || method.isPooled() || environment.tracing() == null
                 ? null
                 : CallTrace.begin(environment, method.site());
-        // A call has begun on the fast path unless its way detours, or it is a pooled call without a first attempt.
-        boolean entered = !way.detours() && (tickets != null || !method.isPooled());
-        this.repeats = new Repeats(this, way, entered);
+        // A pool (a redundant field) passes tickets exactly if it has made the first attempt itself.
+        boolean beganOnFastPath = !way.detours() && (tickets != null || !method.isPooled());
+        this.repeats = new Repeats(this, way, beganOnFastPath);
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
     }
 
     // ---- the outcome, which each layer may replace
 
-    /** Returns the exception of the last attempt; null if it returned. */
+    /** Returns the exception of the last attempt, or the one that a layer has set; null if the outcome is a result. */
     public @Nullable Throwable failure() {
         return failure;
     }
 
-    /** Returns the result of the last attempt; null also if it threw. */
+    /** Returns the result of the last attempt, or the one that a layer has set; null also after a failure. */
     public @Nullable Object value() {
         return value;
     }
@@ -220,7 +227,7 @@ public final class Run {
 
     /** Records in the metrics that a fallback is used. */
     public void fallback() {
-        fallback = true;
+        usedFallback = true;
     }
 
     // ---- deciding whether to try again
@@ -243,6 +250,7 @@ public final class Run {
         return hasHostStopped() && (method().asynchronous() || !Host.isClosingThread());
     }
 
+    /** Returns whether the container that manages the receiver has stopped. */
     boolean hasHostStopped() {
         return method().isIntercepted() ? ((InterceptedMethod) method()).isClosed() : Host.hasStopped(self, generation);
     }
@@ -281,7 +289,7 @@ public final class Run {
      * @hidden Internal; not part of the API.
      */
     public @Nullable Object again() throws Throwable {
-        return attempts.again();
+        return attempts.startCopy();
     }
 
     /**
@@ -309,8 +317,8 @@ public final class Run {
         over = true;
         repeats.end();
         closeDiscarded();
-        if (trace != null && !endCounted) {
-            trace.ended(failure, fallback);
+        if (trace != null && !isEndReported) {
+            trace.ended(failure, usedFallback);
         }
         count(failure == null);
     }
@@ -318,7 +326,7 @@ public final class Run {
     /** Counts a call that the caller has cancelled, once its work has ended. */
     void cancelled() {
         attempts.ended();
-        if (trace != null && !endCounted) {
+        if (trace != null && !isEndReported) {
             trace.cancelled();
         }
         count(false);
@@ -333,10 +341,11 @@ public final class Run {
         closeDiscarded();
     }
 
+    /** Counts the call in the meters, unless its end was already reported. */
     private void count(boolean returned) {
-        if (!endCounted) {
-            endCounted = true;
-            way.ended(returned, fallback);
+        if (!isEndReported) {
+            isEndReported = true;
+            way.ended(returned, usedFallback);
         }
     }
 
@@ -393,6 +402,10 @@ public final class Run {
         }
     }
 
+    /**
+     * Closes all results except those in the final outcome. Sets the flag first, so that a concurrent {@link #track}
+     * either is seen here or closes its result itself.
+     */
     private void closeDiscarded() {
         closesLateResults = true;
         OpenResults results = closeableResults;
@@ -431,19 +444,21 @@ public final class Run {
      *
      * @hidden Internal; not part of the API.
      */
-    public @Nullable CompletableFuture<?> rest(@Nullable Object first) {
-        return stages == null ? null : stages.rest(first);
+    public @Nullable CompletableFuture<?> rest(@Nullable Object attemptValue) {
+        return stages == null ? null : stages.rest(attemptValue);
     }
 
     /** Returns the token by which dependent stages identify this call; null if it returns no stage. */
     @Nullable
-    Object origin() {
-        return stages == null ? null : stages.origin();
+    Object stageToken() {
+        return stages == null ? null : stages.stageToken();
     }
 
-    /** Returns whether the last attempt returned the stage of the given call, or a stage that depends on it. */
-    boolean follows(@Nullable Object call) {
-        return stages != null && stages.follows(call);
+    /**
+     * Returns whether the last attempt returned the stage with a {@link #stageToken}, or a stage that depends on it.
+     */
+    boolean hasReturnedStageOf(@Nullable Object token) {
+        return stages != null && stages.hasReturnedStageOf(token);
     }
 
     // ---- events
@@ -464,7 +479,7 @@ public final class Run {
         return causedBy;
     }
 
-    /** Returns the number that identifies this call in events. */
+    /** Returns the number that identifies this call in events, assigning it on first use. */
     synchronized long number() {
         if (number == 0) {
             number = CallNumbers.ofRun(failure);
@@ -482,7 +497,7 @@ public final class Run {
         return trace;
     }
 
-    /** Returns the sampling weight of this call's durations; 0 if it is not timed. */
+    /** Returns how many calls this call's durations stand for, since only a sample is timed; 0 if it is not timed. */
     public int timedFor() {
         return timedFor;
     }
@@ -573,7 +588,7 @@ public final class Run {
         return way.environment();
     }
 
-    /** Captures the context for other threads. Call it on the caller's thread. */
+    /** Captures the thread's context, so that other threads can continue the call. Call it on the caller's thread. */
     public CapturedContext carried() {
         return CapturedContext.of(environment(), method().site().owner());
     }

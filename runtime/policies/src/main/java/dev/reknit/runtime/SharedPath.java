@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The equivalent of a woven wrapper (see {@link Gate}) for the calls of a {@link Guard} or a {@link MethodGuard}, which
  * have no such wrapper.
  *
+ * <p>A call enters the {@link Admission}s in the <i>slots</i> of its {@link Way}, keeps a <i>ticket</i> from each, and
+ * runs the body. After a success it leaves them in reverse order. Any other outcome continues in a {@link Run}.
+ *
  * <p>Each of the eight slots has its own variable and call site. A loop would need to allocate an array of tickets, and
  * would have one JIT profile for all policies.
  */
@@ -87,11 +90,13 @@ final class SharedPath {
             throws Throwable {
         Run run = gate.beginRun(way, tickets, failure, self, arguments(key, body), body);
         if (run == null) {
+            // The call has no run, for instance because the method has no policies.
             throw failure instanceof UnguardedFailure unguarded ? unguarded.failure() : failure;
         }
         return failed(run, staged, failure, body);
     }
 
+    /** Like the method above, for a call that already has its run. */
     static @Nullable Object failed(Run run, boolean staged, Throwable failure, Attempt body) throws Throwable {
         return staged
                 ? new StageDriver(run).failed(failure)
@@ -108,7 +113,8 @@ final class SharedPath {
             @Nullable Object key,
             Attempt body)
             throws Throwable {
-        // A null stage counts as a success, and without tickets no admission is waiting for the outcome.
+        // An asynchronous call needs no run if it has no policies, or if it is finished: a null stage counts as a
+        // success, and without tickets no admission is waiting for the outcome.
         boolean isFinished = result == null && tickets == null;
         if (staged && (isFinished || way.plan().isEmpty())) {
             return result;
@@ -133,6 +139,7 @@ final class SharedPath {
         return run.value();
     }
 
+    /** Returns the arguments of a method's call; for a guard, its key and its lambda. */
     private static @Nullable Object[] arguments(@Nullable Object key, Attempt body) {
         return body instanceof MethodGuard.Call call ? call.arguments() : GuardedLambda.arguments(key, body);
     }

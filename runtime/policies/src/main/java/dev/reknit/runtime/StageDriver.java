@@ -26,7 +26,7 @@ final class StageDriver {
     /** Waits for the stage of the first attempt, and returns the caller's stage. */
     CompletableFuture<Object> follow(@Nullable Object stage) {
         // The woven method leaves admissions only after the stage has completed normally, so this does not block.
-        if (layers.areLeft() && stage instanceof CompletableFuture<?> complete) {
+        if (layers.hasLeftInnerLayers() && stage instanceof CompletableFuture<?> complete) {
             drive(layers.firstReturned(complete.join()));
             return result;
         }
@@ -103,7 +103,7 @@ final class StageDriver {
     private @Nullable Step admission() {
         AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
         boolean wasComplete = result.await(
-                layers.admission(),
+                layers.pendingAdmission(),
                 (ignored, failure) -> rejection.set(failure),
                 () -> drive(admitted(rejection.get())));
         return wasComplete ? admitted(rejection.get()) : null;

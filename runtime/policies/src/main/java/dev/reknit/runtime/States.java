@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The state of policies that outlives a plan: breakers, permits, windows. The state of a method lives
  * {@linkplain PerClass as long as its class}, and named state as long as the environment. Thread-safe.
  *
- * <p>A state is identified by its type, and either by a member of a class (the <i>bean</i>) or by a name alone. A
- * method also has a {@link MethodStatus}, which is kept separately.
+ * <p>A state is identified by its type, and either by a member of a class (the <i>bean</i>) or by a name alone.
+ * There are two tables of states: one for policies, which a test can switch, and one for fields and stores. A method
+ * also has a {@link MethodStatus}, which is in neither.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -37,9 +38,12 @@ public final class States {
     private volatile Table ofPolicies;
 
     /** The statuses of methods, by class and member. */
-    private final PerClass<Map<String, MethodStatus>> methods;
+    private final PerClass<Map<String, MethodStatus>> statuses;
 
-    /** The classes that have state, since a {@link PerClass} cannot list them. */
+    /**
+     * The classes that have a state or status, since a {@link PerClass} cannot list them. A class is registered
+     * whenever one of its maps is found empty.
+     */
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
 
     /** A set of states. */
@@ -89,7 +93,7 @@ public final class States {
     States(boolean outlivesClasses) {
         ofFieldsAndStores = new Table(outlivesClasses);
         ofPolicies = new Table(outlivesClasses);
-        methods = maps(outlivesClasses);
+        statuses = maps(outlivesClasses);
     }
 
     private static <K, V> PerClass<Map<K, V>> maps(boolean outlivesClasses) {
@@ -105,7 +109,7 @@ public final class States {
 
     /** Returns the state of a method's policy, creating it on first use. */
     <S> S of(Class<?> bean, String method, Class<S> type, Supplier<S> make) {
-        return of(ofPolicies, bean, method, type, make);
+        return computeIfAbsent(ofPolicies, bean, method, type, make);
     }
 
     /** Returns the state that policies share under a name, creating it on first use. */
@@ -140,7 +144,7 @@ public final class States {
 
     /** Returns the state of a field, creating it on first use. */
     public <S> S ofField(Site field, Class<S> type, Supplier<S> make) {
-        return of(ofFieldsAndStores, field.owner(), field.member(), type, make);
+        return computeIfAbsent(ofFieldsAndStores, field.owner(), field.member(), type, make);
     }
 
     /** Replaces the named state of a store or the like. It is separate from the {@link #named} state of policies. */
@@ -156,23 +160,24 @@ public final class States {
     // ---- the statuses of methods
 
     /**
-     * Returns the status of a method. Statuses have their own map, because other states request the status while they
-     * are being created.
+     * Returns the status of a method, creating it on first use. Statuses have their own map, because other states
+     * request the status while they are being created.
      */
     MethodStatus method(Class<?> bean, Guarded method, Environment environment) {
-        Map<String, MethodStatus> known = methods.get(bean);
-        if (known.isEmpty()) {
+        Map<String, MethodStatus> ofClass = statuses.get(bean);
+        if (ofClass.isEmpty()) {
             registerClass(bean);
         }
-        MethodStatus existing = known.get(method.site().member());
+        MethodStatus existing = ofClass.get(method.site().member());
         if (existing != null) {
             return existing;
         }
         MethodStatus created = new MethodStatus(bean, method, environment);
         MethodStatus stored =
-                Objects.requireNonNullElse(known.putIfAbsent(method.site().member(), created), created);
-        if (known.size() % MANY_GUARDS == 0 && method instanceof GuardedLambda) {
-            environment.publish(new ManyGuards(method.site(), known.size()));
+                Objects.requireNonNullElse(ofClass.putIfAbsent(method.site().member(), created), created);
+        // A class has few methods, but may create guards (policies around lambdas) under ever new names.
+        if (ofClass.size() % MANY_GUARDS == 0 && method instanceof GuardedLambda) {
+            environment.publish(new ManyGuards(method.site(), ofClass.size()));
         }
         return stored;
     }
@@ -187,7 +192,7 @@ public final class States {
         for (WeakReference<Class<?>> each : classes) {
             Class<?> bean = each.get();
             if (bean != null) {
-                found.addAll(methods.get(bean).values());
+                found.addAll(statuses.get(bean).values());
             }
         }
         return found;
@@ -203,7 +208,7 @@ public final class States {
             if (bean != null && bean.getClassLoader() == loader) {
                 names.add(bean.getName());
                 tables().forEach(table -> table.byClass.remove(bean));
-                methods.remove(bean);
+                statuses.remove(bean);
                 classes.remove(each);
             }
         }
@@ -219,7 +224,7 @@ public final class States {
         for (Table table : tables()) {
             table.byClass.get(method.owner()).keySet().removeIf(each -> each.name.equals(method.member()));
         }
-        methods.get(method.owner()).remove(method.member());
+        statuses.get(method.owner()).remove(method.member());
     }
 
     /** Returns all states of a type and its subtypes. The states of classes precede the named states. */
@@ -242,7 +247,10 @@ public final class States {
         return found;
     }
 
-    /** Returns the management beans of all states. The states of classes precede the named states. */
+    /**
+     * Returns the states that JMX can show, creating those that are lazy. The states of classes precede the named
+     * states.
+     */
     public List<Entry<Managed>> managed() {
         return select((key, state) -> {
             Object resolved = state instanceof LazyBean lazy ? lazy.bean() : state;
@@ -280,12 +288,12 @@ public final class States {
         return List.of(ofPolicies, ofFieldsAndStores);
     }
 
-    private <S> S of(Table table, Class<?> bean, String method, Class<S> type, Supplier<S> make) {
+    private <S> S computeIfAbsent(Table table, Class<?> bean, String member, Class<S> type, Supplier<S> make) {
         Map<Key, Object> states = table.byClass.get(bean);
         if (states.isEmpty()) {
             registerClass(bean);
         }
-        return type.cast(states.computeIfAbsent(new Key(method, type), any -> make.get()));
+        return type.cast(states.computeIfAbsent(new Key(member, type), any -> make.get()));
     }
 
     /** Adds a class to {@link #classes} unless it is there, and drops the unloaded classes that the search passes. */

@@ -30,7 +30,7 @@ public final class Way {
     /** How many admissions woven code can call. If a plan has more, every call takes the detour. */
     public static final int SLOTS = 8;
 
-    /** A placeholder that matches no receiver, and so forces a lookup. */
+    /** A placeholder that forces a lookup, because its type is that of no receiver. */
     static final Way UNKNOWN = new Way(Gate.class);
 
     /** The outermost admission; {@link Admission#NONE} if there is none. */
@@ -79,7 +79,7 @@ public final class Way {
      */
     private final @Nullable DeferredResult<?> deferred;
 
-    /** The way without policies, for the result that the adapter returns. */
+    /** This way without policies, for the result that {@link #deferred} returns; null without an adapter. */
     private final @Nullable Way unguarded;
 
     /** Whether every call takes the detour. */
@@ -101,7 +101,7 @@ public final class Way {
     private volatile @Nullable Way countedVariant;
     private volatile @Nullable Way followedVariant;
     private volatile @Nullable Way markedVariant;
-    private @Nullable String name;
+    private @Nullable String nameInMarks;
 
     private Way(Class<?> type) {
         this(type, null, Environment.system(), Plan.EMPTY, 0);
@@ -159,6 +159,7 @@ public final class Way {
                 || admissions.size() > slots
                 || (method != null && method.readsOnce() && plan.callsAgain());
         quiet = !detours && admissions.isEmpty() && successes == null && firstAttempts == null;
+        // The outermost slot also does the work of the variant, so that woven code needs no further calls.
         slot0 = detours ? Admission.DETOUR : withMarking(withCounting(slot(0, admissions)));
         slot1 = slot(1, admissions);
         slot2 = slot(2, admissions);
@@ -200,6 +201,7 @@ public final class Way {
                 /* firstAttempts= */ null);
     }
 
+    /** Returns the counters of finished calls; null for a way without policies. */
     private static @Nullable InvocationMeters invocations(
             @Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan) {
         if (method == null || plan.isEmpty()) {
@@ -254,8 +256,8 @@ public final class Way {
     }
 
     /**
-     * Returns whether the marked variant is needed instead: the call may set marks, or must see those of the calls
-     * within it.
+     * Returns whether the marked variant is needed instead: the call may set marks, or may be repeated and so must see
+     * the marks of the calls within it. The policies of MicroProfile's interceptor take no part in marks.
      */
     private boolean lacksMarks() {
         if (firstAttempts != null) {
@@ -308,6 +310,7 @@ public final class Way {
     private Way countedVariant(Guarded method, InvocationMeters invocations) {
         Way known = countedVariant;
         if (known == null) {
+            // A call that succeeds at once is a success for every policy, and a call that has returned.
             List<Counter> counters = plan.successes(/* from= */ 0);
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
@@ -369,7 +372,7 @@ public final class Way {
         return deferred;
     }
 
-    /** Returns the variant without policies. */
+    /** Returns this way without policies if the result is {@linkplain #deferred() deferred}; otherwise this way. */
     Way unguarded() {
         return unguarded == null ? this : unguarded;
     }
@@ -380,10 +383,10 @@ public final class Way {
 
     /** Returns the name of the method in marks. */
     String name() {
-        String known = name;
+        String known = nameInMarks;
         if (known == null) {
             known = Repeats.nameOf(method());
-            name = known;
+            nameInMarks = known;
         }
         return known;
     }
@@ -405,7 +408,8 @@ public final class Way {
     }
 
     /**
-     * Returns the ticket that a policy of the plan has issued.
+     * Returns the ticket that a policy has issued, given its index in the plan; {@link Admission#NOT_ENTERED} if the
+     * call has not passed its admission.
      *
      * @param tickets by slot; null if the call has reached no admission
      */
@@ -429,6 +433,7 @@ public final class Way {
         Object key = parameter < 0 ? null : arguments[parameter];
         for (int i = Math.min(tickets.length, admissions.size()) - 1; i >= 0; i--) {
             long ticket = ownTicket(tickets[i]);
+            // The three special tickets stand for no permit or other resource.
             boolean isHeld = ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET;
             if (isHeld) {
                 boolean ignored = admissions.get(i).leave(ticket, self, key);

@@ -38,6 +38,8 @@ final class WayCache {
     private volatile Optional<Guarded> method;
 
     private final Environment environment;
+
+    /** How many admissions the woven code can call on its fast path. */
     private final int slots;
 
     /** The receiver classes in {@link #byClass}, which cannot list them. */
@@ -74,8 +76,8 @@ final class WayCache {
      *
      * @param slots how many slots the woven code has
      */
-    static WayCache of(GuardTarget target, Environment environment, int slots) {
-        return new WayCache(target, Optional.empty(), environment, slots);
+    static WayCache of(GuardTarget finder, Environment environment, int slots) {
+        return new WayCache(finder, Optional.empty(), environment, slots);
     }
 
     /** Returns whether a way is only a placeholder for a way whose setup failed, and so must not be cached. */
@@ -83,7 +85,10 @@ final class WayCache {
         return way.plan() == FAILED;
     }
 
-    /** Returns the way for a receiver class. The receiver class is null for a static method. */
+    /**
+     * Returns the way for a receiver class, which is null for a static method. Builds the way if it is missing, or if
+     * it is a placeholder whose set-up is due to be retried.
+     */
     Way of(@Nullable Class<?> type) {
         Way known = type == null ? ofStatic : byClass.get(type);
         boolean retriesSetup = known != null && isFailed(known) && failures().isRetryDue();
@@ -129,13 +134,13 @@ final class WayCache {
                 // Code without slots cannot defer a call, so a result such as a publisher counts as a plain value.
                 method = Optional.of(slots == 0 ? found.atOnce() : found);
             }
-            Guarded target = method.get();
-            Plan planned = preparedPlans.remove(key(type));
-            Plan plan = planned != null ? planned : link(target, type);
+            Guarded guarded = method.get();
+            Plan prepared = preparedPlans.remove(preparedKey(type));
+            Plan plan = prepared != null ? prepared : buildPlan(guarded, type);
             plan.activate();
-            Way way = new Way(type, target, environment, plan, slots);
+            Way way = new Way(type, guarded, environment, plan, slots);
             environment.announcePlan(
-                    PlanBuilder.context(target, type, environment).status(), plan);
+                    PlanBuilder.context(guarded, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
             // This rethrows a transient error, and that of an incomplete runtime.
@@ -148,41 +153,47 @@ final class WayCache {
         }
     }
 
-    /** Builds the plan as configured. If a setting is invalid, reports that and uses the annotations as written. */
-    private Plan link(Guarded target, @Nullable Class<?> type) {
-        Class<?> bean = target.bean(type);
-        Overrides configured = configured(target, type, environment);
+    /**
+     * Builds the plan as configured. If that fails after a setting has applied, two more builds find the cause: one
+     * without settings, and one with them again. Only if the settings are at fault does it report them, and use the
+     * annotations as written.
+     */
+    private Plan buildPlan(Guarded guarded, @Nullable Class<?> type) {
+        Class<?> bean = guarded.bean(type);
+        Overrides settings = settingsFor(guarded, type, environment);
         try {
-            return PlanBuilder.link(target, type, environment, configured);
+            return PlanBuilder.link(guarded, type, environment, settings);
         } catch (Exception | LinkageError failure) {
             TransientErrors.throwIfCauseOf(failure);
             IncompleteRuntimeException.throwIfCauseOf(failure);
-            if (configured == null || !configured.isUsed()) {
+            if (settings == null || !settings.isUsed()) {
                 throw failure;
             }
             // If this throws too, the fault is in the annotations, and no setting is reported.
-            Plan written = PlanBuilder.link(target, type, environment, Overrides.none(target.method(), bean));
+            Plan asWritten = PlanBuilder.link(guarded, type, environment, Overrides.none(guarded.method(), bean));
             try {
-                // Try the configured plan once more, since the failure may have been transient and unrelated to the
-                // configuration.
-                return PlanBuilder.link(target, type, environment, configured(target, type, environment));
+                // The first failure may have been transient, and unrelated to the settings.
+                return PlanBuilder.link(guarded, type, environment, settingsFor(guarded, type, environment));
             } catch (Exception | LinkageError again) {
-                environment.configuration().rejected(target.site(), configured, failure);
-                return written;
+                environment.configuration().rejected(guarded.site(), settings, failure);
+                return asWritten;
             }
         }
     }
 
     /** Returns the settings for a receiver class; null if the application has no configuration at all. */
-    private static @Nullable Overrides configured(Guarded target, @Nullable Class<?> type, Environment environment) {
-        Class<?> bean = target.bean(type);
-        if (target.isIntercepted()) {
-            return Overrides.none(target.method(), bean);
+    private static @Nullable Overrides settingsFor(Guarded guarded, @Nullable Class<?> type, Environment environment) {
+        Class<?> bean = guarded.bean(type);
+        if (guarded.isIntercepted()) {
+            return Overrides.none(guarded.method(), bean);
         }
-        Configuration configuration = PlanBuilder.mayNameConfiguration(target, bean)
+        // A named configuration is checked even if there are no settings, to report that it is missing.
+        Configuration configuration = PlanBuilder.mayNameConfiguration(guarded, bean)
                 ? environment.configuration()
                 : environment.lazyConfiguration().forPlan(bean.getClassLoader());
-        return configuration == null ? null : configuration.overrides(target.configuredAs(type), target.method(), bean);
+        return configuration == null
+                ? null
+                : configuration.overrides(guarded.configuredAs(type), guarded.method(), bean);
     }
 
     /**
@@ -192,25 +203,25 @@ final class WayCache {
      * @return this cache if none is affected, or if a plan is invalid, which is reported as an event
      */
     WayCache renewed(Predicate<Target> concerned) {
-        List<@Nullable Class<?>> known = receiverClasses();
-        if (method.isEmpty() || known.stream().noneMatch(each -> concerns(concerned, each))) {
+        List<@Nullable Class<?>> receivers = receiverClasses();
+        if (method.isEmpty() || receivers.stream().noneMatch(each -> concerns(concerned, each))) {
             return this;
         }
-        Guarded target = method.get();
+        Guarded guarded = method.get();
         WayCache renewed = new WayCache(finder, method, environment, slots);
-        for (Class<?> each : known) {
-            Overrides configured = configured(target, each, environment);
+        for (Class<?> each : receivers) {
+            Overrides settings = settingsFor(guarded, each, environment);
             try {
-                renewed.preparedPlans.put(key(each), PlanBuilder.link(target, each, environment, configured));
+                renewed.preparedPlans.put(preparedKey(each), PlanBuilder.link(guarded, each, environment, settings));
             } catch (Exception | LinkageError failure) {
-                Overrides asked = configured != null ? configured : Overrides.none(target.method(), target.bean(each));
-                environment.configuration().rejected(target.site(), asked, failure);
-                environment.keepPlans(target.site());
+                Overrides rejected = settings != null ? settings : Overrides.none(guarded.method(), guarded.bean(each));
+                environment.configuration().rejected(guarded.site(), rejected, failure);
+                environment.keepPlans(guarded.site());
                 return this;
             }
         }
         // All plans are valid, so create their ways, which activates them.
-        known.forEach(renewed::of);
+        receivers.forEach(renewed::of);
         return renewed;
     }
 
@@ -222,7 +233,7 @@ final class WayCache {
      * Returns the key in {@link #preparedPlans} for a receiver class. For a static method, the key is this cache's own
      * class.
      */
-    private static Class<?> key(@Nullable Class<?> type) {
+    private static Class<?> preparedKey(@Nullable Class<?> type) {
         return type == null ? WayCache.class : type;
     }
 

@@ -49,6 +49,7 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         return ofStatusAndHeaders(status, retryAfter == null ? "" : retryAfter.strip(), "");
     }
 
+    /** Classifies a status with the headers {@code Retry-After} and {@code Date}, which are empty if absent. */
     private static Verdict ofStatusAndHeaders(int status, String retryAfter, String date) {
         Verdict verdict =
                 status == CONTENT_TOO_LARGE && !retryAfter.isEmpty() ? Verdict.NOT_EXECUTED : ofStatusAlone(status);
@@ -73,6 +74,8 @@ public final class HttpFailures implements Classifier, ReadsHttp {
             boolean throttled = status < 500 && Boolean.TRUE.equals(THROTTLED.read(failure));
             return ofResponse(failure, throttled ? 429 : status);
         }
+        // There is no status to judge. A request that is not idempotent, or that was answered with a body that cannot
+        // be converted, is repeated only if a declaration permits it.
         boolean needsDeclaration = HttpMessages.idempotency(failure) == Idempotency.NOT_IDEMPOTENT
                 || HttpMessages.isUnconvertibleBody(failure);
         return needsDeclaration ? Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT) : null;
@@ -84,15 +87,18 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         return status == 0 ? null : ofResponse(result, status);
     }
 
+    /** Classifies a response, or an exception that reports one. */
     private static Verdict ofResponse(Object response, int status) {
         // The headers matter only if the request may be repeated, which for 413 depends on Retry-After.
         if (ofStatusAlone(status).repeat() == Repeat.NEVER && status != CONTENT_TOO_LARGE) {
             return ofStatusAlone(status);
         }
         Verdict verdict = ofStatusAndHeaders(status, header(response, "Retry-After"), header(response, "Date"));
+        // ALWAYS claims that the call was not executed, which the status cannot prove for an earlier request.
         if (verdict.repeat() == Repeat.ALWAYS && followsOtherRequest(response)) {
             verdict = verdict.with(Repeat.IF_IDEMPOTENT);
         }
+        // The response shows a request that is not idempotent, so only a declaration can permit another attempt.
         if (verdict.repeat() == Repeat.IF_IDEMPOTENT
                 && HttpMessages.idempotency(response) == Idempotency.NOT_IDEMPOTENT) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
@@ -134,8 +140,8 @@ public final class HttpFailures implements Classifier, ReadsHttp {
 
     @Override
     public boolean inspects(Class<?> resultType) {
-        // A general type, such as Object or Closeable, may hold a response. A response type whose status cannot be read
-        // is inspected too, so that this is reported.
+        // A general type, such as Object, Closeable or Spring's HttpEntity, may hold a response. A response type whose
+        // status cannot be read is inspected too, so that this is reported.
         return resultType.isAssignableFrom(Closeable.class)
                 || resultType.getName().equals("org.springframework.http.HttpEntity")
                 || HttpMessages.isReadable(resultType)

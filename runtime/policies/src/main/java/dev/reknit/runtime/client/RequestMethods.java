@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads the HTTP method of a call from its arguments, and from the annotations of a client interface. */
 public final class RequestMethods {
     /** The annotations whose attribute {@code method} has the HTTP method, and the reader of that attribute. */
-    private static final Getter METHOD = Getter.of(
+    private static final Getter METHOD_ATTRIBUTE = Getter.of(
             "method",
             "org.springframework.web.service.annotation.HttpExchange",
             "org.springframework.web.bind.annotation.RequestMapping",
             "retrofit2.http.HTTP");
 
     /** The annotations whose {@code value} begins with the HTTP method, and the reader of that attribute. */
-    private static final Getter REQUEST_LINE =
+    private static final Getter VALUE_ATTRIBUTE =
             Getter.of("value", "feign.RequestLine", "jakarta.ws.rs.HttpMethod", "javax.ws.rs.HttpMethod");
 
     private static final Pattern RETROFIT =
@@ -48,17 +48,18 @@ public final class RequestMethods {
         Idempotency found = NO_REQUEST;
         for (Annotation each : method.getAnnotations()) {
             found = found.and(ofAnnotation(each));
+            // An annotation such as @PostMapping or @POST has the HTTP method in a meta-annotation.
             for (Annotation meta : each.annotationType().getAnnotations()) {
                 found = found.and(ofAnnotation(meta));
             }
         }
-        boolean sends = Modifier.isAbstract(method.getModifiers());
+        boolean isOfClientInterface = Modifier.isAbstract(method.getModifiers());
         // Spring's exchange annotations may also describe a client, so on a method with a body they count, but only
         // against idempotency.
-        return sends || (found == NOT_IDEMPOTENT && hasExchange(method)) ? found : NO_REQUEST;
+        return isOfClientInterface || (found == NOT_IDEMPOTENT && hasSpringExchange(method)) ? found : NO_REQUEST;
     }
 
-    private static boolean hasExchange(Method method) {
+    private static boolean hasSpringExchange(Method method) {
         for (Annotation each : method.getAnnotations()) {
             if (each.annotationType().getName().startsWith("org.springframework.web.service.")) {
                 return true;
@@ -70,7 +71,7 @@ public final class RequestMethods {
     private static Idempotency ofAnnotation(Annotation annotation) {
         return ofAnnotation(
                 annotation.annotationType().getName(),
-                attribute -> (attribute.equals("method") ? METHOD : REQUEST_LINE).read(annotation));
+                attribute -> (attribute.equals("method") ? METHOD_ATTRIBUTE : VALUE_ATTRIBUTE).read(annotation));
     }
 
     /**
@@ -85,12 +86,13 @@ public final class RequestMethods {
         if (retrofit.matches()) {
             return Idempotency.ofMethod(retrofit.group(1));
         }
-        if (REQUEST_LINE.owners().contains(type) && attributes.apply("value") instanceof String line) {
+        if (VALUE_ATTRIBUTE.owners().contains(type) && attributes.apply("value") instanceof String line) {
             return Idempotency.ofMethod(line.strip().split(" ", 2)[0]);
         }
-        return METHOD.owners().contains(type) ? ofNames(attributes.apply("method")) : NO_REQUEST;
+        return METHOD_ATTRIBUTE.owners().contains(type) ? ofNames(attributes.apply("method")) : NO_REQUEST;
     }
 
+    /** Classifies the value of an attribute that has one HTTP method, or an array of them. */
     private static Idempotency ofNames(@Nullable Object names) {
         if (!(names instanceof Object[] all)) {
             return Idempotency.ofMethod(names);

@@ -35,24 +35,30 @@ import org.jspecify.annotations.Nullable;
 public final class Configuration {
     // Reading: overrides() returns the settings of a method, and named() those of a component such as a store.
     // Changing: set(), remove(), supply(), reload() and poll() all go through change(), which compares the values
-    //   before and after, and notifies the listener of a difference.
-    // Polling: watchedBy() provides the scheduler. The first call of overrides() schedules the first poll, unless
-    //   deferFirstPoll() has left that to watchNow(), which spares the first call the start of the scheduler.
+    //   before and after, and notifies the changeListener of a difference.
+    // Polling: watchedBy() provides the scheduler, and the first call of overrides() schedules the first poll. Starting
+    //   the scheduler would slow down the first guarded call, so a caller can deferFirstPoll(), wait on a thread of its
+    //   own, and then call watchNow().
     // Reporting: inspect() finds the keys that have no effect on a class. A problem is published once, and again after
     //   one of its keys has changed.
+    //
+    // A "bean" is the class of a method's receiver. A "guard" is a named chain of policies around a lambda.
 
     private final Supplier<Policies> policies;
     private final Sources sources;
     private final Consumer<? super Event> events;
-    private final Consumer<? super Change> listener;
+    private final Consumer<? super Change> changeListener;
 
     /** The keys of each problem that has been reported, by its text. */
-    private final Map<String, Set<String>> reports = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> reportedProblems = new ConcurrentHashMap<>();
 
-    /** Events about the sources, which are published once the locks of the sources are released. */
+    /**
+     * Events that the sources queue while they read, since they hold locks then. {@link #publishSourceEvents} publishes
+     * them; after a method that does not call it, they wait for the next one that does.
+     */
     private final Queue<Event> sourceEvents = new ConcurrentLinkedQueue<>();
 
-    /** Held during a change and its notification, so that the listener receives changes in order. */
+    /** Held during a change and its notification, so that {@link #changeListener} receives changes in order. */
     private final Object changeLock = new Object();
 
     /** The thread that is in {@link #withdraw}; null if there is none. */
@@ -75,18 +81,18 @@ public final class Configuration {
      *
      * @param policies supplies the configurable annotations on first use
      * @param events receives errors and changes
-     * @param listener is notified of each change after it has taken effect, on the thread that made it
+     * @param changeListener is notified of each change after it has taken effect, on the thread that made it
      * @hidden Internal; not part of the API.
      */
     public Configuration(
             Inputs inputs,
             Supplier<Policies> policies,
             Consumer<? super Event> events,
-            Consumer<? super Change> listener) {
+            Consumer<? super Change> changeListener) {
         this.policies = policies;
         this.sources = new Sources(inputs, policies, sourceEvents);
         this.events = events;
-        this.listener = listener;
+        this.changeListener = changeListener;
     }
 
     /**
@@ -167,10 +173,7 @@ public final class Configuration {
         if (!settings.isEmpty()) {
             inspectOnce(bean, settings);
         }
-        Scheduler scheduler = firstPollDeferred ? null : pendingPollScheduler.getAndSet(null);
-        if (scheduler != null) {
-            schedulePoll(scheduler);
-        }
+        scheduleFirstPollIfDue();
         return new Overrides(settings, target, method, bean, policies.get(), this);
     }
 
@@ -198,7 +201,8 @@ public final class Configuration {
                 continue;
             }
             String property = each.key().substring(prefix.length());
-            // A property with a dot is not of this component.
+            // A property with a dot is not of this component. A setting that was found above is known, even if its key
+            // is spelled differently.
             if (property.indexOf('.') < 0 && !properties.contains(property) && !found.containsValue(each)) {
                 reportUnmatched(
                         loader,
@@ -367,12 +371,12 @@ public final class Configuration {
                 return;
             }
             // A problem that remains after its keys have changed is reported again.
-            reports.values().removeIf(each -> !Collections.disjoint(each, changed));
+            reportedProblems.values().removeIf(each -> !Collections.disjoint(each, changed));
             for (Class<?> each : List.copyOf(inspected)) {
                 inspect(each, sources.of(each.getClassLoader()));
             }
-            listener.accept(new Change(changed, policies.get()));
-            // Publish the event last, so that listeners find the change in effect.
+            changeListener.accept(new Change(changed, policies.get()));
+            // Publish the event last, so that its receivers find the change in effect.
             if (announced) {
                 events.accept(new ConfigurationEvent.Changed(changed));
             }
@@ -419,6 +423,13 @@ public final class Configuration {
         }
     }
 
+    private void scheduleFirstPollIfDue() {
+        Scheduler scheduler = firstPollDeferred ? null : pendingPollScheduler.getAndSet(null);
+        if (scheduler != null) {
+            schedulePoll(scheduler);
+        }
+    }
+
     private void schedulePoll(Scheduler scheduler) {
         long wait = pollNanos();
         if (wait > 0) {
@@ -439,6 +450,7 @@ public final class Configuration {
         change(sources::poll);
     }
 
+    /** Returns the interval of the polls; 0 if polling is off. Reports an invalid value, and then uses the default. */
     private long pollNanos() {
         Setting setting = sources.of(null).find(List.of(Key.POLL));
         try {
@@ -488,10 +500,11 @@ public final class Configuration {
     /** Checks once that the class of a key exists. Looks for its file, because loading it could have side effects. */
     private void checkClass(Key key, @Nullable ClassLoader loader) {
         String name = key.type();
-        if (!name.isEmpty()
-                && loader != null
-                && checkedClasses.add(name + "@" + System.identityHashCode(loader))
-                && !classExists(name, loader)) {
+        if (name.isEmpty() || loader == null) {
+            return;
+        }
+        boolean isFirstCheck = checkedClasses.add(name + "@" + System.identityHashCode(loader));
+        if (isFirstCheck && !classExists(name, loader)) {
             throw new IllegalArgumentException("there is no class " + name + suggestClass(name, loader));
         }
     }
@@ -525,8 +538,9 @@ public final class Configuration {
                         + " is more specific; set " + by.key());
     }
 
+    /** Reports, once, a key that has no effect. */
     private void reportUnmatched(@Nullable ClassLoader loader, String key, String reason) {
-        if (reports.putIfAbsent(reason, Set.of(key)) == null) {
+        if (reportedProblems.putIfAbsent(reason, Set.of(key)) == null) {
             events.accept(new ConfigurationEvent.Unmatched(loader, reason));
         }
     }
@@ -534,13 +548,13 @@ public final class Configuration {
     /**
      * Reports, once, a policy that can never act.
      *
-     * @param asked the settings of the plan
+     * @param overrides the settings of the plan
      * @hidden Internal; not part of the API.
      */
-    public void withoutEffect(Site site, Overrides asked, UnreachedDurations.Found found) {
-        String reason =
-                found.attribute() + " " + found.message() + (asked.isUsed() ? "; set: " + asked.usedSettings() : "");
-        if (withdrawing != Thread.currentThread() && recordIfNew(site, asked, found.policy() + "." + reason)) {
+    public void withoutEffect(Site site, Overrides overrides, UnreachedDurations.Found found) {
+        String reason = found.attribute() + " " + found.message()
+                + (overrides.isUsed() ? "; set: " + overrides.usedSettings() : "");
+        if (withdrawing != Thread.currentThread() && recordIfNew(site, overrides, found.policy() + "." + reason)) {
             events.accept(new Event.PolicyWithoutEffect(site, found.policy(), reason));
         }
     }
@@ -548,23 +562,24 @@ public final class Configuration {
     /**
      * Reports, once, that the settings of a method are invalid.
      *
-     * @param asked the settings of the plan
+     * @param overrides the settings of the plan
      * @param failure why they were rejected
      * @hidden Internal; not part of the API.
      */
-    public void rejected(Site site, Overrides asked, Throwable failure) {
+    public void rejected(Site site, Overrides overrides, Throwable failure) {
         Throwable reason = failure instanceof SettingException
                 ? failure
-                : new IllegalArgumentException(failure.getMessage() + "; set: " + asked.usedSettings(), failure);
-        if (recordIfNew(site, asked, String.valueOf(reason.getMessage()))) {
+                : new IllegalArgumentException(failure.getMessage() + "; set: " + overrides.usedSettings(), failure);
+        if (recordIfNew(site, overrides, String.valueOf(reason.getMessage()))) {
             events.accept(new Event.PlanRejected(site, reason));
         }
     }
 
     /** Records a problem of a method, and returns whether it has not been reported yet. */
-    private boolean recordIfNew(Site site, Overrides asked, String report) {
-        Collection<String> keys = asked.used().stream().map(Setting::key).toList();
-        return reports.putIfAbsent(site + "@" + System.identityHashCode(site.owner()) + ": " + report, Set.copyOf(keys))
+    private boolean recordIfNew(Site site, Overrides overrides, String report) {
+        Collection<String> keys = overrides.used().stream().map(Setting::key).toList();
+        return reportedProblems.putIfAbsent(
+                        site + "@" + System.identityHashCode(site.owner()) + ": " + report, Set.copyOf(keys))
                 == null;
     }
 }

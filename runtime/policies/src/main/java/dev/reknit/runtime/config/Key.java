@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * A parsed key, from the full form {@code com.acme.Foo/bar(int,java.lang.String)/Retry/maxRetries} down to
- * {@code Retry/maxRetries}. Omitted parts are empty.
+ * {@code Retry/maxRetries}. Omitted parts are empty. A default ({@code reknit/defaults/Retry/maxRetries}), a key of a
+ * named configuration ({@code reknit/configs/<name>/Retry/maxRetries}) and a setting that is imported from another
+ * library have no class or method, since they may concern any.
  *
  * @param type the binary name of a class
  * @param method the name of a method
@@ -35,7 +37,7 @@ public record Key(String type, String method, String parameters, String policy, 
     public static final String CONFIGURATION = "configuration";
 
     /** The prefix of keys for the whole application, as in {@code reknit/enabled}. */
-    static final String PROGRAM = "reknit";
+    static final String OWN_PREFIX = "reknit";
 
     /** MicroProfile's switch for all policies but {@code Fallback}. */
     static final String NON_FALLBACK = SourceProbe.NON_FALLBACK;
@@ -57,7 +59,7 @@ public record Key(String type, String method, String parameters, String policy, 
 
     /** The fixed keys that apply to the whole application. */
     private static final List<String> OWN =
-            List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK, Compatibility.KEY);
+            List.of(OWN_PREFIX + "/" + ENABLED, OWN_PREFIX + "/" + ORDER, POLL, NON_FALLBACK, Compatibility.KEY);
 
     /** The keys that are read before any configuration, and so work only as system properties. */
     private static final Set<String> OF_PROCESS = Set.of(
@@ -77,17 +79,19 @@ public record Key(String type, String method, String parameters, String policy, 
     public static Key parse(String text, Policies policies) {
         // First the keys that name no policy: the fixed keys, and those of storage.
         if (OWN.contains(text)) {
-            return general(WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
+            // reknit/enabled and reknit/order keep only their attribute, and the other fixed keys their whole text.
+            return withAttributeOnly(WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
         }
         if (text.startsWith(STORE)) {
             return ofStore(text);
         }
         if (SourceProbe.isStorageKey(text)) {
-            return general(STORE);
+            return withAttributeOnly(STORE);
         }
         if (OF_PROCESS.contains(text)) {
             throw new IllegalArgumentException("works only as a system property; start Java with -D" + text + "=…");
         }
+        // A key that counts attempts is parsed as that of maxRetries.
         String[] parts = MaxAttempts.asRetries(text).split("/", -1);
         boolean hasConfigurationName = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
         if (isImportedOption(text, parts)) {
@@ -96,7 +100,8 @@ public record Key(String type, String method, String parameters, String policy, 
         if (hasConfigurationName || text.startsWith(Defaults.PREFIX)) {
             return ofDefaults(parts, hasConfigurationName, policies);
         }
-        if (parts[0].equals(PROGRAM)) {
+        if (parts[0].equals(OWN_PREFIX)) {
+            // All valid keys with this prefix were handled above.
             List<String> known =
                     Stream.concat(OWN.stream(), OF_PROCESS.stream()).toList();
             throw new IllegalArgumentException("not a key" + suggestion(text, known) + "; allowed: "
@@ -126,18 +131,20 @@ public record Key(String type, String method, String parameters, String policy, 
         String attribute = parts[parts.length - 1];
         String beforeAttribute = parts[parts.length - 2];
         String type = parts.length > 2 ? parts[0] : "";
+        boolean hasAllParts = parts.length == 4; // class/method/Policy/attribute
         boolean namesNoPolicy = !policies.has(beforeAttribute)
                 && WITHOUT_POLICY.contains(attribute)
-                && parts.length < 4
+                && !hasAllParts
                 && isClassOrMethod(beforeAttribute, type, policies);
         if (namesNoPolicy) {
+            // The part before the attribute is the class in class/attribute, and the method in class/method/attribute.
             return type.isEmpty()
                     ? new Key(beforeAttribute, "", "", "", attribute)
                     : of(type, beforeAttribute, "", attribute);
         }
         return of(
                 type,
-                parts.length == 4 ? parts[1] : "",
+                hasAllParts ? parts[1] : "",
                 checkedPolicy(beforeAttribute, policies),
                 checkedAttribute(beforeAttribute, attribute, policies));
     }
@@ -157,7 +164,7 @@ public record Key(String type, String method, String parameters, String policy, 
             }
             // reknit/configs/<name>/enabled, or reknit/configs/<name>/order
             if (hasConfigurationName && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
-                return general(attribute);
+                return withAttributeOnly(attribute);
             }
         }
         throw new IllegalArgumentException("not a key; allowed: " + DEFAULTS_SYNTAX);
@@ -178,11 +185,11 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException("not a key of a store; allowed: " + STORE + "<name>.<setting>, such as "
                     + STORE + "default.folder");
         }
-        return general(STORE);
+        return withAttributeOnly(STORE);
     }
 
     /** Returns a key that names no class, method or policy. */
-    private static Key general(String attribute) {
+    private static Key withAttributeOnly(String attribute) {
         return new Key("", "", "", "", attribute);
     }
 
@@ -204,6 +211,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 || Spelling.nearest(name, policies.names().stream()).isEmpty();
     }
 
+    /** Returns the name of a policy, or throws if there is no such policy. */
     private static String checkedPolicy(String policy, Policies policies) {
         if (policies.has(policy)) {
             return policy;
@@ -212,6 +220,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 "there is no policy " + policy + suggestionOrList("; policies: ", policy, policies.names()));
     }
 
+    /** Returns the name of an attribute, or throws unless it is {@link #ENABLED}, an attribute or a boolean option. */
     private static String checkedAttribute(String policy, String attribute, Policies policies) {
         Class<? extends Annotation> annotation = policies.named(policy).orElseThrow();
         if (attribute.equals(ENABLED)
@@ -254,7 +263,7 @@ public record Key(String type, String method, String parameters, String policy, 
         if (OF_PROCESS.contains(text)) {
             return false;
         }
-        if (text.equals(NON_FALLBACK) || parts[0].equals(PROGRAM) || SourceProbe.isStorageKey(text)) {
+        if (text.equals(NON_FALLBACK) || parts[0].equals(OWN_PREFIX) || SourceProbe.isStorageKey(text)) {
             return true;
         }
         // [class/[method/]]Policy/attribute
@@ -272,7 +281,7 @@ public record Key(String type, String method, String parameters, String policy, 
         return name.indexOf('.') > 0 || (!name.isEmpty() && Character.isUpperCase(name.charAt(0)));
     }
 
-    /** Returns whether the key may affect a method. */
+    /** Returns whether the key may affect a method. Keys of storage affect none. */
     boolean concerns(Target target) {
         return !attribute.equals(STORE)
                 && (type.isEmpty() || target.types().contains(type))

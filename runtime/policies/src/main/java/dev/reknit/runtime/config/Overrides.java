@@ -195,7 +195,7 @@ public final class Overrides {
         }
         // First apply the overrides. Afterwards, "overriding" knows which attributes are set and take no default.
         Applied overriding = new Applied(written, explicit);
-        Map<String, Object> changes = overriding.override(onMethod, /* onlySpecific= */ false);
+        Map<String, Object> changes = overriding.findChanges(onMethod, /* onlySpecific= */ false);
         applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
         // Then apply the defaults. A library always has some; Reknit's own need a key that names the policy.
@@ -239,9 +239,10 @@ public final class Overrides {
         if (!mayMention(type.getSimpleName())) {
             return null;
         }
-        A defaults = SyntheticAnnotation.of(type, Map.of());
-        A configured = apply(defaults, /* onMethod= */ false, Set::of);
-        return configured == defaults ? null : configured;
+        A blank = SyntheticAnnotation.of(type, Map.of());
+        // apply() returns the same object if no setting affects it.
+        A configured = apply(blank, /* onMethod= */ false, Set::of);
+        return configured == blank ? null : configured;
     }
 
     /**
@@ -366,7 +367,7 @@ public final class Overrides {
             return null;
         }
         Map<String, Object> changes =
-                new Applied(annotation, Set::of).override(/* onMethod= */ false, /* onlySpecific= */ true);
+                new Applied(annotation, Set::of).findChanges(/* onMethod= */ false, /* onlySpecific= */ true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 
@@ -393,7 +394,10 @@ public final class Overrides {
         return Validity.compatibility(findAndRecord(List.of(Compatibility.KEY)));
     }
 
-    /** Like {@link #compatibility}, but returns null for Reknit's own defaults. */
+    /**
+     * Like {@link #compatibility}, but returns null for Reknit's own defaults. Without the setting, it and its callers
+     * do not load {@link Compatibility}.
+     */
     private @Nullable Compatibility library() {
         Compatibility library = settings.find(List.of(Compatibility.KEY)) == null ? null : compatibility();
         return library == null || library == Compatibility.NONE ? null : library;
@@ -426,9 +430,9 @@ public final class Overrides {
     private Function<String, @Nullable Setting> importedLookup(Compatibility library, String policy, String name) {
         String instance = instanceByPolicy.getOrDefault(policy, name);
         // The settings of an instance include those that it inherits.
-        boolean known =
+        boolean hasOwnSettings =
                 !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
-        String prefix = Compatibility.IMPORTED + (known ? instance : Compatibility.ANY_NAME) + "/";
+        String prefix = Compatibility.IMPORTED + (hasOwnSettings ? instance : Compatibility.ANY_NAME) + "/";
         return key -> {
             Setting found = settings.find(List.of(prefix + key));
             String value = found == null ? library.defaultOf(key) : null;
@@ -567,12 +571,12 @@ public final class Overrides {
         }
 
         /**
-         * Finds and parses the settings, and returns the values to change.
+         * Finds, records and parses the settings, and returns the values to change, which it also keeps.
          *
          * @param onMethod whether the annotation is on the method itself
          * @param onlySpecific whether to use only the {@link #specificKeys}
          */
-        Map<String, Object> override(boolean onMethod, boolean onlySpecific) {
+        Map<String, Object> findChanges(boolean onMethod, boolean onlySpecific) {
             if (!mayMention(policy)) {
                 return changes;
             }

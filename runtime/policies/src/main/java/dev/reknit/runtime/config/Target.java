@@ -73,7 +73,7 @@ public record Target(List<String> types, String method, String parameters) {
         ofConfiguration(configuration, policySwitch, keys);
         ofConfiguration(configuration, Key.ENABLED, keys);
         keys.add(policySwitch);
-        keys.add(Key.PROGRAM + "/" + Key.ENABLED);
+        keys.add(Key.OWN_PREFIX + "/" + Key.ENABLED);
         if (!policy.equals("Fallback")) {
             keys.add(Key.NON_FALLBACK);
         }
@@ -96,7 +96,7 @@ public record Target(List<String> types, String method, String parameters) {
         ofMethod(Key.ORDER, keys);
         ofClass(Key.ORDER, keys);
         ofConfiguration(configuration, Key.ORDER, keys);
-        keys.add(Key.PROGRAM + "/" + Key.ORDER);
+        keys.add(Key.OWN_PREFIX + "/" + Key.ORDER);
         return keys;
     }
 

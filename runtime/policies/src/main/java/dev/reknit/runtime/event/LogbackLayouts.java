@@ -19,7 +19,7 @@ final class LogbackLayouts {
     private LogbackLayouts() {}
 
     /** Returns whether all appenders of a logger print the pairs; false also if that is unknown. */
-    static boolean repeatPairs(Logger logger) {
+    static boolean printPairsAsText(Logger logger) {
         if (!logger.getClass().getName().startsWith(LOGBACK)) {
             return false;
         }
@@ -30,9 +30,13 @@ final class LogbackLayouts {
         }
     }
 
+    /**
+     * Examines the appenders that the events of a logger reach: its own and, as long as each logger is <i>additive</i>,
+     * those of its ancestors.
+     */
     private static boolean allAppendersPrintPairs(Logger first) throws ReflectiveOperationException {
         boolean hasAppender = false;
-        List<Logger> withoutAppenders = new ArrayList<>();
+        List<Logger> belowFirstAppender = new ArrayList<>();
         for (Logger each = first; each != null; each = parent(each)) {
             Iterator<?> appenders = (Iterator<?>) get(each, "iteratorForAppenders");
             while (appenders != null && appenders.hasNext()) {
@@ -42,7 +46,7 @@ final class LogbackLayouts {
                 hasAppender = true;
             }
             if (!hasAppender) {
-                withoutAppenders.add(each);
+                belowFirstAppender.add(each);
             } else if (!isAdditive(each)) {
                 break;
             }
@@ -52,7 +56,7 @@ final class LogbackLayouts {
         }
         // The appenders are reached only if the loggers below them are additive. That is checked last, and so is mostly
         // avoided, because since JDK 18 the first reflective call of a method generates classes.
-        for (Logger each : withoutAppenders) {
+        for (Logger each : belowFirstAppender) {
             if (!isAdditive(each)) {
                 return false;
             }

@@ -160,7 +160,7 @@ public final class Slf4jListener implements Listener {
         Severity severity = event.severity();
         StringBuilder line = new StringBuilder(event.message());
         StructuredLine structured =
-                knowsPairs && !LogbackLayouts.repeatPairs(logger) ? StructuredLine.begin(logger, severity) : null;
+                knowsPairs && !LogbackLayouts.printPairsAsText(logger) ? StructuredLine.begin(logger, severity) : null;
         Fields fields = new Fields() {
             @Override
             public void put(String name, @Nullable Object value) {

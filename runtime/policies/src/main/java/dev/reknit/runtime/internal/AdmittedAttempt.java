@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt that a circuit breaker or bulkhead has admitted, as the calls within that attempt see it on any thread.
- * They belong to the attempt until the tracking of its {@link #work()} has ended. A breaker uses the ticket and the
- * tally; a bulkhead lends its permit to one nested call at a time. Thread-safe.
+ * They belong to the attempt until the tracking of its {@link #work()} has ended. Thread-safe.
+ *
+ * <p>An instance serves one of the two policies. A breaker uses the <i>ticket</i> that it has issued to the attempt,
+ * and the <i>tally</i> of the outcomes of nested calls. A bulkhead lends the attempt's permit to one nested call at a
+ * time, through {@link #borrow}, {@link #offerTo} and {@link #giveBack}.
  */
 public final class AdmittedAttempt {
     /** No attempts. */
@@ -75,9 +78,9 @@ public final class AdmittedAttempt {
 
     /** Lends the permit to the caller, who must {@link #giveBack} it. Returns false if it is already lent. */
     public synchronized boolean borrow() {
-        boolean free = !lent;
+        boolean wasFree = !lent;
         lent = true;
-        return free;
+        return wasFree;
     }
 
     /**
@@ -99,6 +102,7 @@ public final class AdmittedAttempt {
     /** Passes the lent permit to the next borrower that accepts it, if any. */
     public void giveBack() {
         BooleanSupplier next;
+        // The permit counts as lent while a borrower is asked, which happens outside of the lock.
         do {
             synchronized (this) {
                 next = borrowers == null ? null : borrowers.poll();

@@ -2,7 +2,6 @@ package dev.reknit.runtime.internal;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -19,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules behind {@link Locations}.
  *
- * <p>Almost any text is a legal file name, so the file system decides doubtful cases. A {@link Mistake} is accepted in
- * a name that exists. A value that is rewritten (quotes, {@code ~}, {@code file:}) keeps its literal meaning while data
- * exists there, because earlier releases took every value literally. A remote address is never a path, even if such a
- * folder exists: its owner believes that the data is on another machine.
+ * <p>Almost any text is a legal file name, so the file system decides doubtful cases. A {@link Mistake}, such as an
+ * unresolved variable, is accepted in a name that exists. A value that is rewritten (quotes, {@code ~}, {@code file:})
+ * keeps its literal meaning while data exists there, because earlier releases took every value literally. A remote
+ * address is never a path, even if such a folder exists: its owner believes that the data is on another machine.
  *
  * <p>Throughout, {@code value} is the input as written, for messages; {@code text} is that without padding and quotes;
  * and {@code literal} is the path that the input names if nothing in it is interpreted. A value contains
@@ -44,7 +43,7 @@ record LocationParser(Path base, String home, boolean windows) {
     /**
      * Matches the start of a remote URL: a known scheme, or any other of two or more characters followed by a slash.
      */
-    private static final Pattern URL =
+    private static final Pattern REMOTE_URL =
             Pattern.compile("(?i)(?!file:)(?:(?:" + SCHEMES + "):|[a-z][a-z\\d+.-]+:[/\\\\])");
 
     /** Matches text that may be either a URL scheme provided by an extension or a file name that contains a colon. */
@@ -53,7 +52,9 @@ record LocationParser(Path base, String home, boolean windows) {
     /** Matches the start of {@code user@host:path}. */
     private static final Pattern SCP = Pattern.compile("(?!" + TIMESTAMP + ")[\\w.-]+@[\\w.\\[-]+:");
 
+    /** Matches leading and trailing white space, including invisible characters that come with pasted text. */
     private static final Pattern PADDING = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
+
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'|`[^`]*`|[“„][^“”]*[“”]|‘[^’]*’");
 
     /** Finds what was probably meant to be interpreted: a leading {@code ~}, a scheme, or a variable. */
@@ -72,13 +73,18 @@ record LocationParser(Path base, String home, boolean windows) {
                     "user@host:path is a remote address; write sftp://user@host/path to ship a store, "
                             + "or name a mounted folder" + localDataHint(value));
         }
-        if (URL.matcher(text).lookingAt()
-                || (POSSIBLE_URL.matcher(text).lookingAt() && !nameExists(text, /* offset= */ 1))) {
+        if (REMOTE_URL.matcher(text).lookingAt() || hasUnknownScheme(text)) {
             return remote(value, text);
         }
         return new Location.Local(local(value, text, literal(value)));
     }
 
+    /** Returns whether text such as {@code vault:data} is a URL, because its first element names no existing file. */
+    private boolean hasUnknownScheme(String text) {
+        return POSSIBLE_URL.matcher(text).lookingAt() && !existsUpTo(text, /* offset= */ 1);
+    }
+
+    /** Parses a value that must be a local path. */
     Path path(String value) {
         Location location = parse(value);
         if (location instanceof Location.Remote url) {
@@ -97,16 +103,18 @@ record LocationParser(Path base, String home, boolean windows) {
     }
 
     static boolean isRemote(String text) {
-        return URL.matcher(text).lookingAt() || SCP.matcher(text).lookingAt();
+        return REMOTE_URL.matcher(text).lookingAt() || SCP.matcher(text).lookingAt();
     }
 
     /** Returns whether a path may have been created from a URL or an unresolved setting. */
     static boolean isSuspectArgument(Path path) {
+        // Drop the root except for its separator, since a drive letter would look like a scheme.
         String names = path.toString()
                 .substring(path.isAbsolute() ? path.getRoot().toString().length() - 1 : 0);
         return SUSPECT_ARGUMENT.matcher(names.replace(File.separatorChar, '/')).find();
     }
 
+    /** Removes padding and enclosing quotes, repeatedly. */
     static String unquoted(String value) {
         String text = PADDING.matcher(value).replaceAll("");
         return QUOTED.matcher(text).matches() ? unquoted(text.substring(1, text.length() - 1)) : text;
@@ -128,6 +136,7 @@ record LocationParser(Path base, String home, boolean windows) {
         if (text.contains(LocationKeys.LOST_BACKSLASH)) {
             throw new LocationException(value, Mistake.CONTROL_CHARACTER.reason());
         }
+        // Convert the scheme to lower case, and also the second scheme in PostgreSQL's JDBC URL.
         int colon = text.indexOf(':');
         String url = text.substring(0, colon).toLowerCase(Locale.ROOT) + text.substring(colon);
         return new Location.Remote(url.replaceFirst("(?i)^jdbc:postgresql:", "jdbc:postgresql:"));
@@ -181,10 +190,14 @@ record LocationParser(Path base, String home, boolean windows) {
         return Path.of(literal);
     }
 
+    /**
+     * Returns the path with {@code file:} and {@code ~} resolved. Throws for a {@link Mistake} in a name that does not
+     * exist.
+     */
     private Path interpreted(String value, String text) {
         String path = withHome(value, isFileUrl(text) ? ofFileUrl(value, text) : text);
         for (Mistake each : Mistake.values()) {
-            if (each.appliesOn(windows) && each.in(path).anyMatch(found -> !nameExists(path, found.end()))) {
+            if (each.appliesOn(windows) && each.in(path).anyMatch(found -> !existsUpTo(path, found.end()))) {
                 throw new LocationException(
                         value, each.reason() + ". If the name is meant literally, create the file or folder first");
             }
@@ -242,7 +255,7 @@ record LocationParser(Path base, String home, boolean windows) {
     }
 
     /** Returns whether the path exists up to and including the path element that contains the given offset. */
-    private boolean nameExists(String path, int offset) {
+    private boolean existsUpTo(String path, int offset) {
         Matcher separator = Pattern.compile(windows ? "[/\\\\]" : "/").matcher(path);
         return exists(separator.find(offset) ? path.substring(0, separator.start()) : path);
     }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Masks the secrets in a value so that it can appear in a message. Rejected URLs are often malformed, so this class
- * matches patterns instead of parsing them.
+ * matches patterns instead of parsing them. Group 1 of each pattern is the text before the secret, which is kept.
  */
 public final class Redaction {
     /**
@@ -22,12 +22,20 @@ public final class Redaction {
      * Matches the password in {@code //user:password@}, but does not match
      * {@code //host:5432/shop?user=ann@example.com}.
      */
-    private static final Pattern PASSWORD =
-            Pattern.compile("(?s)((?:[:/]/|:\\\\+)[^/:?\\[]*:)(?!\\d+(?:[/,][^@]*)?[?;][^@]*=).*@");
+    private static final Pattern PASSWORD = Pattern.compile(
+            // The end of the scheme, which may be mistyped with one slash or with backslashes, and the user.
+            "(?s)((?:[:/]/|:\\\\+)[^/:?\\[]*:)"
+                    // Not a port that parameters follow.
+                    + "(?!\\d+(?:[/,][^@]*)?[?;][^@]*=)"
+                    + ".*@");
 
     /** {@code user:password@host} without a scheme, Oracle's {@code user/password@}, and {@code https://token@}. */
     private static final Pattern OTHER_LOGIN = Pattern.compile(
-            "(?i)(^(?!\\W*jdbc:)[^/:@]{2,}:(?![/\\\\])|:(?:thin|oci):[^/@]+/|https?:/+(?=[^/:]+@))[^?]*@");
+            // A user needs two characters, which excludes a drive letter.
+            "(?i)(^(?!\\W*jdbc:)[^/:@]{2,}:(?![/\\\\])"
+                    + "|:(?:thin|oci):[^/@]+/"
+                    + "|https?:/+(?=[^/:]+@))"
+                    + "[^?]*@");
 
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 20;
@@ -53,17 +61,17 @@ public final class Redaction {
             root = next;
             next = root.getCause();
         }
-        boolean network = root instanceof SocketException
+        boolean isNetworkFailure = root instanceof SocketException
                 || root instanceof SocketTimeoutException
                 || root instanceof UnknownHostException
                 || root instanceof CertificateException;
-        String text = network ? text(root) : root.getClass().getName();
+        String text = isNetworkFailure ? text(root) : root.getClass().getName();
         if (failure.getCause() == null || text(failure).contains(text)) {
             return "";
         }
         // The class name and its colon would be taken for the user of a login.
-        int message = text.indexOf(": ") + 1;
-        return "; caused by " + text.substring(0, message) + of(text.substring(message));
+        int endOfClassName = text.indexOf(": ") + 1;
+        return "; caused by " + text.substring(0, endOfClassName) + of(text.substring(endOfClassName));
     }
 
     private static String text(Throwable failure) {
@@ -84,7 +92,8 @@ public final class Redaction {
         String masked = value.contains("@") ? PASSWORD.matcher(value).replaceAll("$1***@") : value;
         masked = masked.contains("=") ? PARAMETER.matcher(masked).replaceAll("$1***") : masked;
         masked = masked.contains("@") ? OTHER_LOGIN.matcher(masked).replaceAll("$1***@") : masked;
-        // Restore the backslashes that a properties file has consumed. Before whitespace, the mark is only dropped.
+        // Restore the backslashes that a properties file has consumed, and for which it has left a marker. If the
+        // backslash became a control character, as in data\temp, the escapes below restore it instead.
         return masked.replaceAll(LocationKeys.LOST_BACKSLASH + "(?=\\s)", "")
                 .replace(LocationKeys.LOST_BACKSLASH, "\\")
                 .replace("\t", "\\t")

@@ -44,7 +44,10 @@ public final class Unloading {
         return IS_POSSIBLE ? WeakLocal.of(initial) : ThreadLocal.withInitial(initial);
     }
 
-    /** Makes all threads refer only weakly to their values; if false, new threads hold their values again. */
+    /**
+     * Called with true when the application stops: all threads then refer only weakly to their values. After false, new
+     * threads hold their values strongly again.
+     */
     public static void setStopped(boolean stopped) {
         WeakLocal.setStopped(stopped);
     }
@@ -52,16 +55,16 @@ public final class Unloading {
     /**
      * A thread has a link to the cell with its value. While the application runs, the link is strong, so the value is
      * freed when the thread ends. When the application stops, the link becomes weak, and this class holds the cell for
-     * the calls that are still running.
+     * the calls that are still running. Links and cells have types of the JDK, so that they do not retain the runtime.
      */
     @SuppressWarnings("unchecked") // A cell holds only values that were passed to set.
     private static final class WeakLocal<T extends @Nullable Object> extends ThreadLocal<T> {
         /**
          * All links. A link refers to its cell, an array of one element, directly or through a {@link WeakReference}.
-         * The value in this map is the cell of a weak link, and null for a strong one. The class's monitor guards both
-         * static fields.
+         * For a weak link, the value in this map is the cell, which it keeps alive; for a strong link, it is null. The
+         * class's monitor guards both static fields.
          */
-        private static final Map<AtomicReference<Object>, @Nullable Object> LINKS = new WeakHashMap<>();
+        private static final Map<AtomicReference<Object>, @Nullable Object> CELLS_BY_LINK = new WeakHashMap<>();
 
         private static boolean stopped;
 
@@ -109,13 +112,13 @@ public final class Unloading {
         }
 
         private static synchronized void register(AtomicReference<Object> link) {
-            LINKS.put(link, stopped ? weaken(link) : null);
+            CELLS_BY_LINK.put(link, stopped ? weaken(link) : null);
         }
 
-        static synchronized void setStopped(boolean now) {
-            stopped = now;
-            if (now) {
-                for (var each : LINKS.entrySet()) {
+        static synchronized void setStopped(boolean isStopped) {
+            stopped = isStopped;
+            if (isStopped) {
+                for (var each : CELLS_BY_LINK.entrySet()) {
                     if (each.getValue() == null) {
                         each.setValue(weaken(each.getKey()));
                     }
@@ -130,8 +133,9 @@ public final class Unloading {
 
         private @Nullable Object @Nullable [] cell() {
             AtomicReference<Object> link = ofThread.get();
-            Object held = link == null ? null : link.get();
-            return (Object[]) (held instanceof WeakReference<?> reference ? reference.get() : held);
+            Object cellOrReference = link == null ? null : link.get();
+            return (Object[])
+                    (cellOrReference instanceof WeakReference<?> reference ? reference.get() : cellOrReference);
         }
     }
 }

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * when a policy first requests it, and outlives that policy, so counts survive changes of the configuration. Exporters
  * see the set once it is {@linkplain Metrics#show shown}.
  *
- * <p>Counting needs no metadata. The first reading looks up the types, and adds the {@linkplain #whenRead deferred}
- * gauges. Thread-safe.
+ * <p>To keep the first call fast, work is put off until an exporter first <i>reads</i> the set: only then are the
+ * types of the {@link Catalogue} looked up, and the {@linkplain #whenRead deferred} gauges added.
+ *
+ * <p>Thread-safe. The lock of {@link Metrics} guards the deferred tasks, and this object's lock the creation of the
+ * sampler and of the record of outages.
  *
  * @hidden Internal; not part of the API.
  */
@@ -40,17 +43,19 @@ public final class MeterSet {
     private final Map<List<Counter>, SuccessCount> successes = new ConcurrentHashMap<>();
 
     /**
-     * The pending tasks that add gauges, keyed by task class. Guarded by {@link #metrics}, because readers already hold
-     * that lock and adding an instrument requires it.
+     * The pending tasks that add gauges, keyed by task class, so that a new plan replaces the task of its predecessor.
+     * Guarded by {@link #metrics}, because readers already hold that lock and adding an instrument requires it.
      */
     @GuardedBy("metrics")
-    private final Map<Class<?>, Consumer<MeterSet>> deferred = new HashMap<>();
+    private final Map<Class<?>, Consumer<MeterSet>> deferredTasks = new HashMap<>();
 
     /** The names of the subject's policies, keyed by the prefix of their meters. */
     private volatile Map<String, String> policyNames = Map.of();
 
     private volatile boolean hasBeenRead;
     private volatile @Nullable Sampling sampling;
+
+    /** Whether exporters see the set, and so must be notified when it changes. */
     private volatile boolean shown;
 
     // The clock used to record outages. It is set before the set is shared, and only if the subject is a method.
@@ -87,7 +92,7 @@ public final class MeterSet {
      * @param tags the values of the tags after the first
      */
     public Counter counter(MeterType type, String... tags) {
-        return counter(declare(type, tags), tags);
+        return counter(checkAndRegister(type, tags), tags);
     }
 
     /** Returns a counter of the {@link Catalogue} by its name, without loading the catalogue. */
@@ -116,7 +121,7 @@ public final class MeterSet {
             if (hasBeenRead) {
                 gauges.accept(this);
             } else {
-                deferred.put(gauges.getClass(), gauges);
+                deferredTasks.put(gauges.getClass(), gauges);
             }
         }
     }
@@ -128,13 +133,13 @@ public final class MeterSet {
     }
 
     private Instrument instrument(MeterType type, String[] tags, Supplier<Instrument> create) {
-        List<String> key = key(declare(type, tags), tags);
+        List<String> key = key(checkAndRegister(type, tags), tags);
         Instrument known = instruments.get(key);
         return known != null ? known : add(key, create.get());
     }
 
     /** Checks the tags, registers the type, and returns its name. */
-    private String declare(MeterType type, String[] tags) {
+    private String checkAndRegister(MeterType type, String[] tags) {
         if (tags.length != type.tags().size() - 1) {
             throw new IllegalArgumentException(type.name() + " has the tags " + type.tags()
                     + "; values for those after the first were " + Arrays.toString(tags));
@@ -150,6 +155,7 @@ public final class MeterSet {
         return key;
     }
 
+    /** Adds an instrument, and returns it, or the one that another thread has added first. */
     private Instrument add(List<String> key, Instrument created) {
         Instrument added = Objects.requireNonNullElse(instruments.putIfAbsent(key, created), created);
         if (shown) {
@@ -161,7 +167,7 @@ public final class MeterSet {
     // ---- sampling and outages
 
     /**
-     * Returns the sampler that selects the calls to time.
+     * Returns the sampler that selects the calls to time, creating it on first use.
      *
      * @return null if the set has no histogram
      */
@@ -188,15 +194,15 @@ public final class MeterSet {
     }
 
     /**
-     * Records the outages of a method since a time. Unlike {@link #watchOutages}, it creates the record only on first
-     * use.
+     * Records the outages of a method since a time. The runtime uses this rather than {@link #watchOutages}, because it
+     * creates the record only when {@link #outages} is first called.
      */
     public void watchOutagesSince(long nanos, LongSupplier nanoTime) {
         watchedSinceNanos = nanos;
         outageClock = nanoTime;
     }
 
-    /** Returns the record of outages; null if they are not watched. */
+    /** Returns the record of outages, creating it on first use; null if they are not watched. */
     public @Nullable Outages outages() {
         Outages known = outages;
         return known != null || outageClock == null ? known : createOutages(outageClock);
@@ -238,7 +244,7 @@ public final class MeterSet {
     }
 
     /** Marks the set as shown, and returns true if it had not been shown before. */
-    boolean becomesShown() {
+    boolean markShown() {
         boolean before = shown;
         shown = true;
         return !before;
@@ -260,8 +266,8 @@ public final class MeterSet {
             synchronized (metrics) {
                 // Clear the pending tasks before running them, because adding a gauge reads the set again if there is a
                 // subscriber.
-                List<Consumer<MeterSet>> due = List.copyOf(deferred.values());
-                deferred.clear();
+                List<Consumer<MeterSet>> due = List.copyOf(deferredTasks.values());
+                deferredTasks.clear();
                 due.forEach(each -> each.accept(this));
                 hasBeenRead = true;
             }

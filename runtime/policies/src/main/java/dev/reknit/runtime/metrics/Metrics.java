@@ -152,7 +152,7 @@ public final class Metrics {
      * @hidden Internal; not part of the API.
      */
     public synchronized void show(MeterSet set) {
-        if (set.becomesShown()) {
+        if (set.markShown()) {
             boolean someAreGone = false;
             for (int i = sets.size() - 1; i >= 0; i--) {
                 if (sets.get(i).refersTo(null)) {

@@ -55,10 +55,12 @@ public final class AttemptMark {
         void close();
     }
 
+    /** Creates the mark of a first attempt, which is not shared and has no parent until it is {@link #reset}. */
     AttemptMark() {
         first = this;
     }
 
+    /** Creates the mark of a later attempt. */
     private AttemptMark(AttemptMark first) {
         this.first = first;
         this.parent = first.parent;
@@ -100,8 +102,8 @@ public final class AttemptMark {
     }
 
     /**
-     * Marks this mark and its ancestors as shared between threads. Ancestors whose calls have finished are unlinked, so
-     * that a loop of callbacks does not build an endless chain.
+     * Makes this mark and its ancestors shared, so that other threads may use them. Ancestors whose calls have finished
+     * are unlinked, so that a loop of callbacks does not build an endless chain.
      */
     AttemptMark share() {
         for (AttemptMark each = this; each != null && !each.shared; each = each.parent) {
@@ -128,11 +130,14 @@ public final class AttemptMark {
         return new AttemptMark(first);
     }
 
+    /** Records that the call makes no further attempt. */
     void end() {
         first.ended = true;
     }
 
-    /** Returns a new child of this mark that starts with this attempt's count; see {@link MarkStack#inherit}. */
+    // ---- copies, which give a mark to a call that began before marks were used; see MarkStack.inherit
+
+    /** Returns a new child of this mark that starts with this attempt's count. */
     AttemptMark copyAsChild() {
         AttemptMark copy = new AttemptMark();
         synchronized (first) {
@@ -159,6 +164,8 @@ public final class AttemptMark {
         copy.shared = true;
     }
 
+    // ---- counting
+
     /** Returns the name of a call that has started in any attempt and may have been executed; null for none. */
     @Nullable
     String executed() {
@@ -170,19 +177,20 @@ public final class AttemptMark {
     /**
      * Changes the count of this mark and of all its ancestors.
      *
+     * @param callName the name of the non-idempotent call
      * @return whether the call of any of these marks has another attempt with a non-zero count
      */
-    boolean add(int change, String call) {
+    boolean add(int change, String callName) {
         boolean hasCompetitor = false;
         AttemptMark each = this;
         while (each != null) {
             if (each.shared) {
                 synchronized (each.first) {
-                    hasCompetitor |= each.addOwn(change, call);
+                    hasCompetitor |= each.addOwn(change, callName);
                     each = each.parent;
                 }
             } else {
-                hasCompetitor |= each.addOwn(change, call);
+                hasCompetitor |= each.addOwn(change, callName);
                 each = each.parent;
             }
         }
@@ -190,10 +198,10 @@ public final class AttemptMark {
     }
 
     /** Changes the count of this mark alone, and returns whether another attempt of its call has a count. */
-    private boolean addOwn(int change, String call) {
+    private boolean addOwn(int change, String callName) {
         count += change;
         first.total += change;
-        first.latest = change > 0 ? call : first.latest;
+        first.latest = change > 0 ? callName : first.latest;
         return first.total > count;
     }
 }

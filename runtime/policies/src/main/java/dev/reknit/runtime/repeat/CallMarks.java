@@ -9,40 +9,44 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class CallMarks {
+    /** The name of the call's method. */
     private final String name;
+
+    /** The mark of the attempt within which the call was made. */
     private final AttemptMark enclosing;
 
     /** The mark of the latest attempt; null before the first. */
     private @Nullable AttemptMark attempt;
 
     /** Whether this call is counted in the marks of the enclosing calls. */
-    private boolean started;
+    private boolean isCounted;
 
-    private CallMarks(String name, @Nullable AttemptMark attempt, boolean started) {
+    private CallMarks(String name, @Nullable AttemptMark attempt, boolean isCounted) {
         this.name = name;
         this.attempt = attempt;
-        this.started = started;
+        this.isCounted = isCounted;
         this.enclosing = AttemptMark.current();
     }
 
     /** Returns the marks of a call that has made no attempt, and has not {@linkplain FirstAttempts#enter entered}. */
     public static CallMarks begin(String name) {
-        return new CallMarks(name, /* attempt= */ null, /* started= */ false);
+        return new CallMarks(name, /* attempt= */ null, /* isCounted= */ false);
     }
 
     /**
      * Returns the marks of a call that is leaving the fast path. Must be called on the thread of its first attempt.
      *
-     * @param repeats whether the call may be repeated, so that it needs a mark even if it began without one
+     * @param mayRepeat whether the call may be repeated, so that it needs a mark even if it began without one
      */
-    public static CallMarks resume(String name, boolean repeats) {
+    public static CallMarks resume(String name, boolean mayRepeat) {
         MarkStack stack = MarkStack.ofThread();
         if (stack.isOnTop(name)) {
             // The fast path has pushed a mark for the first attempt, which this object takes over.
-            boolean started = stack.hasTopStarted();
-            return new CallMarks(name, stack.take(), started);
+            boolean isCounted = stack.isTopCounted();
+            return new CallMarks(name, stack.take(), isCounted);
         }
-        return new CallMarks(name, repeats && AttemptMark.isUsed() ? stack.inherit() : null, /* started= */ false);
+        // The first attempt has pushed no mark, for instance because it began before marks were used.
+        return new CallMarks(name, mayRepeat && AttemptMark.isUsed() ? stack.inherit() : null, /* isCounted= */ false);
     }
 
     /** Discards the mark of the first attempt, because that attempt never ran. */
@@ -78,18 +82,18 @@ public final class CallMarks {
      * @return false if another attempt of an enclosing call has also started a non-idempotent call
      */
     public synchronized boolean markEnclosing() {
-        if (started) {
+        if (isCounted) {
             return true;
         }
-        started = true;
+        isCounted = true;
         boolean hasCompetitor = enclosing.add(1, name);
         return !hasCompetitor;
     }
 
-    /** Removes this call's mark from the enclosing calls, because it was not executed, or is idempotent. */
+    /** Undoes {@link #markEnclosing}, because this call was not executed, or is idempotent. */
     public synchronized void unmarkEnclosing() {
-        if (started) {
-            started = false;
+        if (isCounted) {
+            isCounted = false;
             boolean unused = enclosing.add(-1, name);
         }
     }

@@ -37,7 +37,7 @@ final class MarkStack {
     private @Nullable String[] methods = new String[4];
 
     /** For each pushed mark, whether its call has incremented the marks below it; meaningless at other indexes. */
-    private boolean[] started = new boolean[4];
+    private boolean[] counted = new boolean[4];
 
     private int top;
 
@@ -64,13 +64,14 @@ final class MarkStack {
         return top == 0;
     }
 
-    void push(String method, boolean hasStarted) {
+    /** Pushes the mark of a first attempt. {@code isCounted} says whether its call has incremented the marks below. */
+    void push(String method, boolean isCounted) {
         AttemptMark enclosing = top();
-        grow();
+        ensureSpaceForOne();
         AttemptMark spare = marks[top + 1];
         marks[top + 1] = (spare == null ? new AttemptMark() : spare).reset(enclosing);
         methods[top + 1] = method;
-        started[top + 1] = hasStarted;
+        counted[top + 1] = isCounted;
         top++;
     }
 
@@ -88,8 +89,8 @@ final class MarkStack {
         return method.equals(methods[top]);
     }
 
-    boolean hasTopStarted() {
-        return started[top];
+    boolean isTopCounted() {
+        return counted[top];
     }
 
     /** Pops and returns the top mark, for a call that continues outside the fast path. */
@@ -118,7 +119,7 @@ final class MarkStack {
     /** Puts a shared mark on top until the result is closed, which also restores the spare that it has displaced. */
     AttemptMark.Binding bind(AttemptMark mark) {
         int before = top;
-        grow();
+        ensureSpaceForOne();
         AttemptMark spare = marks[top + 1];
         marks[++top] = mark;
         return new AttemptMark.Binding() {
@@ -146,10 +147,10 @@ final class MarkStack {
         }
     }
 
-    private void grow() {
+    private void ensureSpaceForOne() {
         if (top + 1 == marks.length) {
             int length = 2 * marks.length;
-            started = Arrays.copyOf(started, length);
+            counted = Arrays.copyOf(counted, length);
             methods = Arrays.copyOf(methods, length);
             marks = Arrays.copyOf(marks, length);
         }

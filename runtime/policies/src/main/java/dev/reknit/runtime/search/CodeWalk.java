@@ -65,6 +65,8 @@ final class CodeWalk {
     private final Class<?> origin;
 
     private final ApplicationPackages application;
+
+    /** Looks up the {@code @Idempotent} of a method. */
     private final Declarations declarations;
 
     // ---- the progress of the walk
@@ -76,7 +78,7 @@ final class CodeWalk {
     private final Set<Use> visited = new HashSet<>();
 
     /** The number of calls of {@link #enter}, which {@link #MAX_METHODS} limits. */
-    private int entered;
+    private int enterCount;
 
     // ---- the findings
 
@@ -192,8 +194,8 @@ final class CodeWalk {
 
     /** Queues the uses in those methods of a class whose name and descriptor are selected. */
     private void enter(Class<?> type, Predicate<String> selected) {
-        entered++;
-        if (entered > MAX_METHODS) {
+        enterCount++;
+        if (enterCount > MAX_METHODS) {
             addEvidence(Idempotency.UNKNOWN);
             return;
         }
@@ -266,6 +268,7 @@ final class CodeWalk {
     /** Examines the method that a followed call resolves to. */
     private void visitMethod(Method method, Use use) {
         Class<?> owner = method.getDeclaringClass();
+        // The prefix is that of a body that the weaver has moved. Such a body is entered, whatever it declares.
         Boolean declaredIdempotent = method.getName().startsWith("reknit$") ? null : declarations.apply(method);
         if (declaredIdempotent != null) {
             addEvidence(declaredIdempotent ? Idempotency.IDEMPOTENT : Idempotency.NOT_IDEMPOTENT);
@@ -357,6 +360,7 @@ final class CodeWalk {
                 && !method.isSynthetic();
     }
 
+    /** Returns whether a class belongs to Reknit's runtime, whose code and fields the walk skips. */
     private static boolean isOfRuntime(Class<?> type) {
         return type.getName().startsWith("dev.reknit.")
                 && type.getProtectionDomain() == CodeWalk.class.getProtectionDomain();

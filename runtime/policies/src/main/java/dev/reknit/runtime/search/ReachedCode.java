@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * objects of a call, so it is not part of the cached result, and {@link #with} adds it. Calls whose target is not known
  * make the result {@link Idempotency#UNKNOWN}.
  *
+ * <p>{@link Declarations} looks up the {@code @Idempotent} of a method. The runtime always passes the same lookup, so
+ * the caches are keyed by the method alone.
+ *
  * @param idempotency what the code shows about its requests
  * @param callbacks the methods that {@link #with} resolves
  * @param staticFields the static fields that the code reads, which may hold clients
@@ -33,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  */
 record ReachedCode(
         Idempotency idempotency, List<Method> callbacks, List<Field> staticFields, boolean configuresClient) {
-    /** Code that cannot be read. */
+    /** Code that cannot be read, or that is behind a dynamic proxy. */
     static final ReachedCode UNKNOWN = new ReachedCode(Idempotency.UNKNOWN, List.of(), List.of(), false);
 
-    private static final ClassValue<Known> KNOWN = new ClassCache<>() {
+    private static final ClassValue<Results> CACHE = new ClassCache<>() {
         @Override
-        protected Known computeValue(Class<?> type) {
-            return new Known(new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        protected Results computeValue(Class<?> type) {
+            return new Results(new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
         }
     };
 
@@ -50,12 +53,12 @@ record ReachedCode(
      * @param implemented for the interface methods that its objects implement
      * @param elsewhere the results of {@link #nonIdempotentElsewhere}
      */
-    private record Known(
+    private record Results(
             Map<Method, ReachedCode> declared, Map<Method, ReachedCode> implemented, Map<Method, String> elsewhere) {}
 
     /** Examines the code of a method. */
     static ReachedCode of(Method method, Declarations declarations) {
-        return KNOWN.get(method.getDeclaringClass())
+        return CACHE.get(method.getDeclaringClass())
                 .declared
                 .computeIfAbsent(method, any -> CodeWalk.ofMethod(method, declarations));
     }
@@ -66,7 +69,7 @@ record ReachedCode(
         if (Proxy.isProxyClass(type)) {
             return UNKNOWN;
         }
-        return KNOWN.get(type).implemented.computeIfAbsent(method, any -> {
+        return CACHE.get(type).implemented.computeIfAbsent(method, any -> {
             try {
                 boolean isLambdaMethod = type.isHidden() && isAbstract(method);
                 return isLambdaMethod
@@ -85,12 +88,13 @@ record ReachedCode(
      */
     private static ReachedCode ofLambda(Class<?> lambda, Declarations declarations) {
         try {
-            Class<?> host = Class.forName(lambda.getName().split("\\$\\$Lambda", 2)[0], false, lambda.getClassLoader());
+            Class<?> enclosing =
+                    Class.forName(lambda.getName().split("\\$\\$Lambda", 2)[0], false, lambda.getClassLoader());
             String factory = factoryDescriptor(lambda);
-            return ClassCode.of(host).values().stream()
+            return ClassCode.of(enclosing).values().stream()
                     .flatMap(List::stream)
                     .filter(use -> use.factory().equals(factory))
-                    .map(candidate -> CodeWalk.ofLambda(host, candidate, declarations))
+                    .map(candidate -> CodeWalk.ofLambda(enclosing, candidate, declarations))
                     .reduce(ReachedCode::either)
                     .orElse(UNKNOWN);
         } catch (IOException | ClassNotFoundException | LinkageError unreadable) {
@@ -151,16 +155,19 @@ record ReachedCode(
                 configuresClient || other.configuresClient);
     }
 
+    // ---- a separate search, which shares only the cache
+
     /**
      * Finds a method that is declared not idempotent, and that the given method may call on a thread unknown to Reknit.
      * Such a call is made from a lambda or task that the given method, or a method that it calls, passes to an
      * executor, a stage or a publisher.
      *
-     * @param lazy whether the method returns a publisher, so that even its direct calls may do their work elsewhere
+     * @param lazy whether the method returns a publisher, so that even its direct calls may do their work elsewhere;
+     *     used only by the first search, whose result is cached
      * @return the name of the called method; empty if there is none
      */
     static String nonIdempotentElsewhere(Method method, boolean lazy, Declarations declarations) {
-        Map<Method, String> known = KNOWN.get(method.getDeclaringClass()).elsewhere;
+        Map<Method, String> known = CACHE.get(method.getDeclaringClass()).elsewhere;
         String found = known.get(method);
         if (found != null) {
             return found; // Without allocating the lambda below, since every failed attempt asks.

@@ -12,7 +12,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes the calls and constants by which an application selects the HTTP method for each client. */
+/**
+ * Recognizes the calls and constants by which an application selects the HTTP method for each client. In this class,
+ * "method" always means the HTTP method. The findings are combined by {@link Idempotency#and}, which keeps the least
+ * safe one.
+ */
 final class RequestUses {
     private static final String SPRING_METHOD = "org.springframework.http.HttpMethod";
     private static final String RETURNS_METHOD = ")Lorg/springframework/http/HttpMethod;";
@@ -20,7 +24,7 @@ final class RequestUses {
     private static final String VERBS = "get|head|options|trace|put|delete|post|patch";
 
     /** Calls, as {@code owner#name}, that have the HTTP method in their name. */
-    private static final Pattern NAMED = Pattern.compile(String.join(
+    private static final Pattern METHOD_IN_NAME = Pattern.compile(String.join(
             "|",
             "java\\.net\\.http\\.HttpRequest\\$Builder#((?i:" + VERBS + "))",
             "org\\.springframework\\.[\\w.]*(?:\\.RestClient|\\.WebClient|\\.RequestEntity)#(" + VERBS + ")",
@@ -45,7 +49,7 @@ final class RequestUses {
             Pattern.compile("software\\.amazon\\.awssdk\\.services\\.[\\w.]+Client#(get|head|list|describe)[A-Z]\\w*");
 
     /** Calls that select a method at run time, or that run code which is not known. */
-    private static final Pattern HIDDEN = Pattern.compile(String.join(
+    private static final Pattern METHOD_NOT_VISIBLE = Pattern.compile(String.join(
             "|",
             "java\\.net\\.http\\.HttpRequest(#newBuilder|\\$Builder#(method|copy))",
             "javax?\\.net\\.[\\w.]*URLConnection#(setRequestMethod|setDoOutput|getOutputStream)",
@@ -56,13 +60,14 @@ final class RequestUses {
             "java\\.lang\\.reflect\\.Method#invoke"));
 
     /** Spring's calls that take the method as an argument. */
-    private static final Pattern BY_ARGUMENT = Pattern.compile("org\\.springframework\\.[\\w.]*"
+    private static final Pattern METHOD_AS_ARGUMENT = Pattern.compile("org\\.springframework\\.[\\w.]*"
             + "\\.((RestClient|WebClient|RequestEntity)#method|Rest(Template|Operations)#(exchange|execute))");
 
     /** The descriptors of fields that hold a request, or its method, which other code has selected. */
-    private static final Pattern HELD = Pattern.compile("L(java/net/http|org/springframework|okhttp3|retrofit2|"
-            + "org/apache/hc)/(.*/)?(\\w*Request(Entity|Builder|\\$Builder)?|HttpMethod|Call|Http(Post|Patch)|"
-            + "\\w+Client\\$Request\\w+Spec);");
+    private static final Pattern HOLDS_REQUEST =
+            Pattern.compile("L(java/net/http|org/springframework|okhttp3|retrofit2|"
+                    + "org/apache/hc)/(.*/)?(\\w*Request(Entity|Builder|\\$Builder)?|HttpMethod|Call|Http(Post|Patch)|"
+                    + "\\w+Client\\$Request\\w+Spec);");
 
     private RequestUses() {}
 
@@ -77,12 +82,12 @@ final class RequestUses {
                 found = found.and(Idempotency.ofMethod(each.name()));
                 showsMethod = true;
             } else if (isField) {
-                found = found.and(HELD.matcher(each.descriptor()).matches() ? UNKNOWN : NO_REQUEST);
+                found = found.and(HOLDS_REQUEST.matcher(each.descriptor()).matches() ? UNKNOWN : NO_REQUEST);
             } else {
                 String call = each.owner() + "#" + each.name();
                 Idempotency ofCall = ofLibraryCall(call, each.descriptor());
                 found = found.and(ofCall);
-                passesMethodAsArgument |= BY_ARGUMENT.matcher(call).matches();
+                passesMethodAsArgument |= METHOD_AS_ARGUMENT.matcher(call).matches();
                 // A RequestEntity that is built with get() or the like carries the method to such a call.
                 showsMethod |= ofCall != NO_REQUEST && each.owner().endsWith(".RequestEntity");
             }
@@ -92,19 +97,20 @@ final class RequestUses {
     }
 
     private static Idempotency ofLibraryCall(String call, String descriptor) {
-        Matcher named = NAMED.matcher(call);
+        Matcher named = METHOD_IN_NAME.matcher(call);
         if (named.matches()) {
+            // Each alternative of the pattern has one group, which captures the method.
             int group = 1;
             while (named.group(group) == null) {
                 group++;
             }
             return Idempotency.ofMethod(named.group(group).toUpperCase(Locale.ROOT));
         }
-        // These patterns are special cases of HIDDEN, and so are tested first.
+        // These patterns are special cases of METHOD_NOT_VISIBLE, and so are tested first.
         if (GET_BY_DEFAULT.matcher(call + descriptor).matches()
                 || AWS_READ.matcher(call).matches()) {
             return IDEMPOTENT;
         }
-        return HIDDEN.matcher(call).matches() || descriptor.endsWith(RETURNS_METHOD) ? UNKNOWN : NO_REQUEST;
+        return METHOD_NOT_VISIBLE.matcher(call).matches() || descriptor.endsWith(RETURNS_METHOD) ? UNKNOWN : NO_REQUEST;
     }
 }
