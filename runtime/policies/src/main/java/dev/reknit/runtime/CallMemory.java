@@ -23,7 +23,7 @@ public final class CallMemory {
     /** What the latest attempt on this thread has left; {@link #recall} moves it to the run. */
     private static final ThreadLocal<@Nullable Remainder> REMAINDER = Unloading.threadLocal();
 
-    /** The run whose attempt this thread is making; null in a first attempt, unless another call encloses it. */
+    /** The run whose attempt this thread is making; null on the fast path, unless another call encloses it. */
     private static final ThreadLocal<@Nullable Run> ATTEMPTING = new ThreadLocal<>();
 
     private final @Nullable Object self;

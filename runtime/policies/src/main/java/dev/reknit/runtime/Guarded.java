@@ -50,7 +50,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     int keyParameter();
 
     /**
-     * Returns the arguments that identify the result of a call: all except a Kotlin suspend function's continuation.
+     * Returns the arguments that identify the result of a call. For a method, these are all except a Kotlin suspend
+     * function's continuation; for a guard, its key, or else its lambda.
      */
     default @Nullable Object[] inputs(@Nullable Object[] arguments) {
         return arguments;

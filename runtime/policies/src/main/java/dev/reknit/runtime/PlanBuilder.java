@@ -49,8 +49,8 @@ final class PlanBuilder {
     private final @Nullable Overrides settings;
 
     /**
-     * The annotations as configured, by simple name. {@link #create} adds that of each policy, outermost first, and
-     * {@link #classification} adds {@link Classify}.
+     * The annotations as configured, by simple name. {@link #create} adds that of each policy, in the order of the
+     * factories, and {@link #classification} adds {@link Classify}.
      */
     private final Map<String, Annotation> effective = new LinkedHashMap<>();
 
@@ -215,8 +215,8 @@ final class PlanBuilder {
 
     /**
      * Returns the values that a policy needs besides the attributes of its annotation. They come from settings, from
-     * being a part of {@link Resilient}, and from the retry. The last apply to the retry and the policies inside it,
-     * since only these are created once it is in {@link #effective}.
+     * being a part of {@link Resilient}, and from the retry. The last apply to the retry and the policies that are
+     * created after it, since it must be in {@link #effective}.
      */
     private Map<String, Object> options(Class<? extends Annotation> policy, Annotation written) {
         Map<String, Object> options = settings == null
