@@ -115,6 +115,7 @@ public final class BackupRepository implements AutoCloseable {
         return this;
     }
 
+    /** Makes this a repository of {@link FileSavepoint}s, and returns it. */
     BackupRepository forSavepoints() {
         holdsSavepoints = true;
         return labelSources("savepoint");
@@ -245,6 +246,7 @@ public final class BackupRepository implements AutoCloseable {
         });
     }
 
+    /** Returns the store in a folder; null if there is none, and for a savepoint, which leaves stores out. */
     private @Nullable Folder storeAt(Path root) throws IOException {
         return !holdsSavepoints && StoreLayout.isStore(root) ? new ReadOnlyFolder(root) : null;
     }
@@ -358,6 +360,7 @@ public final class BackupRepository implements AutoCloseable {
 
     private static Item item(Entry entry, Manifest manifest) {
         boolean ofStore = manifest.origin().isStoreFile(entry.path());
+        // These entries record no modification time, so the time of the backup is shown.
         if (ofStore || entry.kind() == Entry.Kind.SAME) {
             return new Item(
                     entry.path(),
@@ -411,7 +414,7 @@ public final class BackupRepository implements AutoCloseable {
                 .filter(each ->
                         each.number() <= backup.number() && each.origin().coversFolder())
                 .map(Manifest::backup)
-                .reduce(backup, (one, later) -> later);
+                .reduce(backup, (earlier, later) -> later);
     }
 
     /**
@@ -583,14 +586,15 @@ public final class BackupRepository implements AutoCloseable {
      * @return null if no backup contains the state
      */
     public @Nullable StoreState findStore(String source, Predicate<Backup> isBefore, Predicate<Backup> isBehind) {
+        Predicate<Backup> reachesMoment = isBehind; // "Behind" in the sense of "later than the moment".
         Optional<StoreState> state = operation("look for the store of " + source, () -> {
             List<Manifest.StorePart> all = storage.catalog().stores(source);
             ChunkReader reader = storage.reader();
-            return Optional.ofNullable(new StoreHistory(all, reader).find(isBefore, isBehind))
+            return Optional.ofNullable(new StoreHistory(all, reader).find(isBefore, reachesMoment))
                     .map(each -> new StoreState(
                             each.base(),
                             new BackupFolder(each.files(), reader, folder.toString()),
-                            new BackupFolder(each.history(), reader, folder.toString())));
+                            new BackupFolder(each.withLaterSnapshots(), reader, folder.toString())));
         });
         return state.orElse(null);
     }

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * Writes one backup. {@link #run} reads back a sample of the previous backup, chooses the <i>bases</i> (the earlier
  * backups whose unchanged files are reused), has the files added, and saves the manifest last. Meanwhile it saves an
  * unfinished manifest after every few packs, from which the next backup resumes after an interruption.
+ *
+ * <p>Contents are stored as <i>chunks</i>, which are gathered in files called <i>packs</i>. The {@code pieces} of a
+ * manifest are all its chunks, and its {@code list} has those that hold its list of files.
  */
 final class BackupRun {
     /** The number of packs after which progress is saved, so that an interrupted backup resumes there. */
@@ -142,7 +145,7 @@ final class BackupRun {
 
     /**
      * Selects the chunks to read back: all for a full backup, and otherwise one random slice. A chunk that is missing
-     * from the index has the length 0, and is always selected.
+     * from the index, and so has the length 0, is always selected, so that the verification reports it.
      */
     private List<ChunkId> sample(Set<ChunkId> pieces, ChunkReader reader) {
         long total = pieces.stream().mapToLong(reader::length).sum();
@@ -152,7 +155,8 @@ final class BackupRun {
         List<ChunkId> sample = new ArrayList<>();
         long at = 0;
         for (ChunkId each : pieces) {
-            if (slices == 1 || at / sliceBytes == slice || reader.length(each) == 0) {
+            boolean isInSlice = slices == 1 || at / sliceBytes == slice;
+            if (isInSlice || reader.length(each) == 0) {
                 sample.add(each);
             }
             at += reader.length(each);
@@ -177,7 +181,8 @@ final class BackupRun {
     }
 
     private void afterPack() throws IOException {
-        if (++packsSinceSave >= PACKS_PER_SAVE && !isEnding) {
+        packsSinceSave++;
+        if (packsSinceSave >= PACKS_PER_SAVE && !isEnding) {
             packsSinceSave = 0;
             catalog.save(manifest(/* isFinished= */ false, /* position= */ 0));
         }

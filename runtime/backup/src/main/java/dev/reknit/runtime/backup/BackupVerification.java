@@ -81,12 +81,12 @@ final class BackupVerification {
     }
 
     /** Returns the packs that have damaged chunks. */
-    Set<Long> packs() {
+    Set<Long> damagedPacks() {
         return packs;
     }
 
     /** Returns the intact chunks that the backups need. */
-    Set<ChunkId> whole() {
+    Set<ChunkId> intactChunks() {
         Set<ChunkId> pieces = new HashSet<>();
         intact.forEach((piece, isIntact) -> {
             if (isIntact) {

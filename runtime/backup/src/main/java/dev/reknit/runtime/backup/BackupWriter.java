@@ -28,10 +28,14 @@ final class BackupWriter {
     private boolean audited = true;
 
     /** Whether a folder is traversed, as opposed to the files of a store alone. */
-    private boolean sawFolder;
+    private boolean coversFolder;
 
     private boolean reportedDamage;
+
+    /** The part of {@link #bytes} that belongs to stores. */
     private long storeBytes;
+
+    /** The bytes that were read back from the repository. They count as activity in reports, but not as progress. */
     private long verifiedBytes;
 
     /** Estimates the total size for progress reports; 0 if it is unknown. */
@@ -43,12 +47,14 @@ final class BackupWriter {
     // The number and size of the entries that were added, and the bytes that were read from the source.
     private long files;
     private long bytes;
-    private long read;
+    private long readBytes;
 
     /** The bytes read from files that have not been added yet. */
-    private long pending;
+    private long pendingBytes;
 
+    /** The bytes, including verified ones, at the last progress report. */
     private long reportedBytes;
+
     private long reportedFiles;
 
     BackupWriter(PackWriter packs, EntryWriter list, BackupOptions options, long expected) {
@@ -70,6 +76,7 @@ final class BackupWriter {
     /** Adds an entry that has no content, or whose content is already stored. */
     void add(Entry entry) throws IOException {
         count(entry);
+        // Chunks are stored in the background, and the entry must not be listed before its chunks.
         packs.then(() -> list.add(entry));
     }
 
@@ -79,8 +86,8 @@ final class BackupWriter {
         return contents.write(
                 (into, from, length) -> {
                     int more = source.read(into, from, length);
-                    read += Math.max(0, more);
-                    pending += Math.max(0, more);
+                    readBytes += Math.max(0, more);
+                    pendingBytes += Math.max(0, more);
                     reportProgress();
                     return more;
                 },
@@ -91,17 +98,18 @@ final class BackupWriter {
     private void count(Entry entry) {
         files++;
         bytes += entry.size();
-        pending = Math.max(0, pending - entry.size());
+        pendingBytes = Math.max(0, pendingBytes - entry.size());
         reportProgress();
     }
 
     private void reportProgress() {
-        long done = bytes + pending;
+        long done = bytes + pendingBytes;
         if (done + verifiedBytes - reportedBytes >= PROGRESS_BYTES || files - reportedFiles >= PROGRESS_FILES) {
             reportedBytes = done + verifiedBytes;
             reportedFiles = files;
             long all = expected.getAsLong();
-            progress.accept(new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), read + verifiedBytes));
+            progress.accept(
+                    new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), readBytes + verifiedBytes));
         }
     }
 
@@ -142,7 +150,7 @@ final class BackupWriter {
 
     /** Returns the origin for the manifest, with the stores and sizes that have been added so far. */
     Origin origin(long repository, String id, String host, long lastPack) {
-        long otherBytes = sawFolder ? bytes - storeBytes : Origin.STORE_ONLY;
+        long otherBytes = coversFolder ? bytes - storeBytes : Origin.STORE_ONLY;
         return new Origin(repository, id, host, lastPack, audited, otherBytes, List.copyOf(stores));
     }
 
@@ -150,10 +158,10 @@ final class BackupWriter {
         return List.copyOf(missed);
     }
 
-    /** Records the excluded patterns. Every backup of a folder calls this, also if there are none. */
-    void exclude(List<String> patterns) {
+    /** Records that the backup covers a whole folder, except for the paths that match the patterns. */
+    void beginFolder(List<String> patterns) {
         excluded = patterns;
-        sawFolder = true;
+        coversFolder = true;
     }
 
     List<String> excluded() {
@@ -169,6 +177,6 @@ final class BackupWriter {
     }
 
     long read() {
-        return read;
+        return readBytes;
     }
 }

@@ -38,29 +38,33 @@ final class ChunkCollector {
      *
      * @param needed the chunks of all remaining backups, including unfinished ones
      * @param minUnusedFraction the unused fraction of a pack, from 0 to 1, at which the pack is rewritten
-     * @return the number of bytes freed
+     * @return the number of bytes deleted, minus those written
      */
     long run(Set<ChunkId> needed, double minUnusedFraction) throws IOException {
-        long freed = -repairFromEarlierCopies(needed);
+        long repairBytes = repairFromEarlierCopies(needed);
         List<Pack> sparse = packs(needed).stream()
                 .filter(each -> each.total - each.used >= minUnusedFraction * each.total)
                 .sorted(Comparator.comparingLong(each -> each.used))
                 .toList();
         List<Pack> batch = new ArrayList<>();
-        long bytes = 0;
+        long batchBytes = 0;
+        long freed = 0;
         for (Pack each : sparse) {
             // The wholly unused packs form the first batch, which frees space without writing. The needed chunks of a
             // later batch fit into one pack.
-            boolean startsBatch = bytes == 0 ? each.used > 0 : bytes + each.used > packBytes;
+            boolean startsBatch = batchBytes == 0 ? each.used > 0 : batchBytes + each.used > packBytes;
             if (startsBatch && !batch.isEmpty()) {
                 freed += replace(batch);
                 batch.clear();
-                bytes = 0;
+                batchBytes = 0;
             }
             batch.add(each);
-            bytes += each.used;
+            batchBytes += each.used;
         }
-        return batch.isEmpty() ? freed : freed + replace(batch);
+        if (!batch.isEmpty()) {
+            freed += replace(batch);
+        }
+        return freed - repairBytes;
     }
 
     /**
@@ -75,6 +79,8 @@ final class ChunkCollector {
                 if (needed.contains(id) && readIfIntact(reader, id) == null) {
                     ChunkIndex.Place earlier = each.getKey();
                     ChunkIndex.Place damaged = reader.checkIsThere(id);
+                    // The reader finds chunks through the index, so point that at the earlier copy, and back if it is
+                    // damaged too.
                     index.put(id, earlier);
                     if (readIfIntact(reader, id) == null) {
                         index.put(id, damaged);
@@ -126,29 +132,31 @@ final class ChunkCollector {
 
     /** Copies the needed chunks of some packs, and deletes the packs. A pack with an unreadable chunk is kept. */
     private long replace(List<Pack> packs) throws IOException {
-        long freed = -move(packs);
+        long written = move(packs);
+        long deleted = 0;
         for (Pack each : packs) {
             if (!each.isUnreadable) {
                 folder.delete(BackupFile.PACK.name(each.number));
-                freed += each.total;
+                deleted += each.total;
             }
         }
         folder.sync();
-        return freed;
+        return deleted - written;
     }
 
     /** Copies the needed chunks of some packs into new packs, and returns the number of bytes written. */
     private long move(List<Pack> from) throws IOException {
         try (ChunkReader reader = new ChunkReader(index, folder, keys);
-                PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {
+                PackWriter writer = new PackWriter(index, folder, keys, packBytes, /* afterPack= */ () -> {})) {
             for (Pack pack : from) {
                 for (ChunkId each : pack.needed.values()) {
                     byte[] chunk = readIfIntact(reader, each);
                     if (chunk == null) {
                         pack.isUnreadable = true;
                     } else {
+                        // The writer would skip a chunk that the index already has.
                         index.remove(each);
-                        writer.add(chunk, reader.packing(pack.number), id -> {});
+                        writer.add(chunk, reader.packing(pack.number), /* taker= */ id -> {});
                     }
                 }
             }

@@ -105,10 +105,14 @@ final class Exclusions {
             case ',' -> inGroup ? "|" : ",";
             case '\\' -> Pattern.quote(token.substring(1));
             case '{' -> "(?:" + translate(token.substring(1, token.length() - 1), /* inGroup= */ true) + ")";
-            case '[' ->
-                "(?!/)["
-                        + token.substring(1).replaceAll("[\\\\\\[&^]", "\\\\$0").replaceFirst("^!", "^");
+            case '[' -> characterClass(token);
             default -> Pattern.quote(token);
         };
+    }
+
+    /** Translates a class such as {@code [!a-c]}, in which {@code !} negates. It never matches a slash. */
+    private static String characterClass(String token) {
+        String withSpecialCharactersEscaped = token.substring(1).replaceAll("[\\\\\\[&^]", "\\\\$0");
+        return "(?!/)[" + withSpecialCharactersEscaped.replaceFirst("^!", "^");
     }
 }

@@ -53,7 +53,7 @@ final class FolderBackup {
 
     FolderBackup(Path root, Predicate<Path> leftOut, BackupOptions options, KnownFiles known, BackupWriter writer) {
         this.root = root;
-        writer.exclude(Exclusions.from(root, options.excluded()));
+        writer.beginFolder(Exclusions.from(root, options.excluded()));
         Predicate<String> excluded = Exclusions.matching(writer.excluded());
         this.leftOut = options.excluded().isEmpty()
                 ? leftOut

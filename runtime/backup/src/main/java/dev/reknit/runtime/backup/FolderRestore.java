@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 final class FolderRestore {
     private static final long PROGRESS_BYTES = 1 << 20;
 
+    /** The bit of a POSIX mode that lets other users enter a folder. */
     private static final int OTHERS_EXECUTE = 0001;
 
     private final Selection selection;
@@ -103,7 +104,8 @@ final class FolderRestore {
         /** Existing files are replaced unless their contents are identical. */
         COMPARED,
         /**
-         * Files with the size, times and inode that the backup recorded are not touched. Others are rewritten in place.
+         * For the rollback of a savepoint: files with the size, times and inode that the backup recorded are not
+         * touched. Others are rewritten in place.
          */
         TRUSTED
     }
@@ -239,23 +241,26 @@ final class FolderRestore {
         try {
             FileAttributes.restore(folder.path(), folder.entry());
         } catch (FileSystemException e) {
-            tolerateOnlyAtVolumeRoot(folder.path(), folder.entry(), e);
+            tolerateOnlyAtTarget(folder.path(), folder.entry(), e);
         }
     }
 
     /**
-     * Accepts a failure to set the attributes of a volume's root folder, which often belongs to the superuser. The
-     * folder may keep its current attributes, unless they would expose files.
+     * Rethrows a failure to set the attributes of a folder, unless that is the target itself. The target may be the
+     * root of a volume, which often belongs to the superuser. It keeps its current attributes, unless they would expose
+     * files.
      */
-    private void tolerateOnlyAtVolumeRoot(Path folder, Entry entry, FileSystemException refused) throws IOException {
-        FileAttributes.Found now = FileAttributes.read(folder, "");
-        // Only the target can be such a root. It would expose files if other users may enter it now, but could not
-        // enter the folder that was backed up.
-        if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_EXECUTE) != 0) {
+    private void tolerateOnlyAtTarget(Path folder, Entry entry, FileSystemException refused) throws IOException {
+        FileAttributes.Found now = FileAttributes.read(folder, /* name= */ "");
+        if (!folder.equals(target) || now == null || (othersMayEnter(now.entry()) && !othersMayEnter(entry))) {
             throw new IOException(
                     "the permissions of " + folder + " cannot be set. Restore as its owner, or into a new folder",
                     refused);
         }
+    }
+
+    private static boolean othersMayEnter(Entry folder) {
+        return (folder.mode() & OTHERS_EXECUTE) != 0;
     }
 
     private static boolean sync(Path folder) {
@@ -287,6 +292,7 @@ final class FolderRestore {
         } catch (StoreException e) {
             firstDamage = firstDamage == null ? e : firstDamage;
             damagedPaths.add(entry.path());
+            // If this was a hard link that should have got the content, later links must not point to it.
             placesOfUnselected.remove(entry.target());
         }
     }
@@ -343,7 +349,7 @@ final class FolderRestore {
             try {
                 FileAttributes.restrict(place, entry);
             } catch (FileSystemException e) {
-                tolerateOnlyAtVolumeRoot(place, entry, e);
+                tolerateOnlyAtTarget(place, entry, e);
             }
         }
         Set<Path> names = new HashSet<>();
@@ -359,7 +365,8 @@ final class FolderRestore {
                 }
             }
         }
-        openFolders.push(new OpenFolder(place, entry, names, isNew ? FileAttributes.read(place, "") : null));
+        openFolders.push(
+                new OpenFolder(place, entry, names, isNew ? FileAttributes.read(place, /* name= */ "") : null));
     }
 
     /** Deletes the files that the backup does not have. */
@@ -392,7 +399,7 @@ final class FolderRestore {
      * deleted.
      */
     static boolean delete(Path path, Predicate<Path> spared) throws IOException {
-        if (spared.test(path) || FileAttributes.read(path, "") == null) {
+        if (spared.test(path) || Selection.isSpecialFile(path)) {
             return false;
         }
         boolean isEmpty = true;
@@ -441,7 +448,7 @@ final class FolderRestore {
         if (existing != Existing.TRUSTED || !Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
             return false;
         }
-        FileAttributes.Found found = FileAttributes.read(place, "");
+        FileAttributes.Found found = FileAttributes.read(place, /* name= */ "");
         return found != null
                 && entry.isAsIn(found.entry())
                 && entry.mode() == found.entry().mode();
@@ -453,7 +460,7 @@ final class FolderRestore {
      */
     private boolean canKeepFile(Path place, Entry entry) throws IOException {
         FileAttributes.@Nullable Found found =
-                Files.exists(place, LinkOption.NOFOLLOW_LINKS) ? FileAttributes.read(place, "") : null;
+                Files.exists(place, LinkOption.NOFOLLOW_LINKS) ? FileAttributes.read(place, /* name= */ "") : null;
         if (found == null
                 || found.entry().kind() != Entry.Kind.FILE
                 || found.entry().size() != entry.size()
@@ -482,8 +489,9 @@ final class FolderRestore {
      * the file open, and would lose its later writes if the file were replaced.
      */
     private boolean canRewriteInPlace(Path place, Entry entry) throws IOException {
-        FileAttributes.Found found =
-                existing == Existing.TRUSTED && Files.isWritable(place) ? FileAttributes.read(place, "") : null;
+        FileAttributes.Found found = existing == Existing.TRUSTED && Files.isWritable(place)
+                ? FileAttributes.read(place, /* name= */ "")
+                : null;
         return found != null
                 && found.entry().kind() == Entry.Kind.FILE
                 && found.entry().file() == entry.file();
@@ -539,10 +547,11 @@ final class FolderRestore {
 
     /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
     private void putHardLink(Path place, Entry entry) throws IOException {
-        Path first = isWanted(entry.target())
+        Path first = isWithinWanted(entry.target())
                 ? selection.place(entry.target())
-                : placesOfUnselected.putIfAbsent(entry.target(), place);
+                : placesOfUnselected.get(entry.target());
         if (first == null) {
+            placesOfUnselected.put(entry.target(), place);
             putFile(place, findUnselected(entry.target()));
             return;
         }
@@ -558,7 +567,7 @@ final class FolderRestore {
         if (unselected == null) {
             Set<String> needed = new HashSet<>();
             for (Entry each : entries) {
-                if (each.kind() == Entry.Kind.SAME && isWanted(each.path())) {
+                if (each.kind() == Entry.Kind.SAME && isWithinWanted(each.path())) {
                     needed.add(each.target());
                 }
             }
@@ -576,7 +585,7 @@ final class FolderRestore {
         return found;
     }
 
-    private boolean isWanted(String path) {
+    private boolean isWithinWanted(String path) {
         return FileNames.isWithin(path, wanted);
     }
 }

@@ -29,6 +29,9 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
     /** The last format without the histories and keys of stores, which backups without stores still use. */
     private static final int WITHOUT_HISTORIES = 3;
 
+    /** The first format that records an {@link Origin}. */
+    private static final int FIRST_WITH_ORIGIN = 3;
+
     long number() {
         return backup.number();
     }
@@ -56,22 +59,27 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
     Stream<StorePart> stores() {
         return origin.stores().stream()
                 .map(each -> new StorePart(
-                        each.path().isEmpty() ? backup : backup.ofStore(each.path(), each.position()), this, each));
+                        each.isSourceItself() ? backup : backup.ofStore(each.path(), each.position()), this, each));
     }
 
     /** One store of a backup, wherever in the source it lies. */
     record StorePart(Backup backup, Manifest manifest, Origin.StoreMark mark) {
         /**
-         * Returns its place in the store's history. Earlier releases did not record the copy id. Their backup is then
-         * known to be of the original if its source has no id, or the id that a store without a copy id gets.
+         * Returns its place in the store's history. The copy id is empty for the original store, and null if an earlier
+         * release has not recorded it. The source id may then still show that the backup is of the original.
          */
         CopyInfo info() {
             CopyInfo info = mark.info();
-            String source = manifest.origin.sourceId();
-            boolean isOriginal = info.copyId() == null
-                    && (source.isEmpty()
-                            || source.equals(Origin.id(Origin.path(backup.source()), "store " + mark.id())));
-            return isOriginal ? new CopyInfo(info.history(), info.lastRecord(), "", false) : info;
+            String sourceId = manifest.origin.sourceId();
+            boolean isOriginal = info.copyId() == null && (sourceId.isEmpty() || sourceId.equals(sourceIdOfOriginal()));
+            return isOriginal
+                    ? new CopyInfo(info.history(), info.lastRecord(), /* copyId= */ "", /* isRecorded= */ false)
+                    : info;
+        }
+
+        /** Returns the source id of an unlabelled store without a copy id; see {@link Sources#owner}. */
+        private String sourceIdOfOriginal() {
+            return Origin.id(Origin.path(backup.source()), "store " + mark.id());
         }
 
         /** Returns its data files by name. */
@@ -110,7 +118,8 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
         }
         boolean isFinished = in.readBoolean();
         Backup backup = Backup.read(number, format, in);
-        Origin origin = format < 3 ? Origin.legacy(backup) : Origin.read(in, format > WITHOUT_HISTORIES);
+        Origin origin =
+                format < FIRST_WITH_ORIGIN ? Origin.legacy(backup) : Origin.read(in, format > WITHOUT_HISTORIES);
         return new Manifest(backup, origin, isFinished, Entry.pieces(in), in.readAllBytes(), key);
     }
 }

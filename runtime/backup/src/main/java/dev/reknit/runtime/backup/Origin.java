@@ -217,12 +217,12 @@ record Origin(
 
     static Origin read(DataInputStream in, boolean withHistories) throws IOException {
         Origin origin = new Origin(
-                in.readLong(),
-                Entry.text(in),
-                Entry.text(in),
-                in.readLong(),
-                in.readBoolean(),
-                in.readLong(),
+                /* repository= */ in.readLong(),
+                /* id= */ Entry.text(in),
+                /* host= */ Entry.text(in),
+                /* lastPack= */ in.readLong(),
+                /* audited= */ in.readBoolean(),
+                /* otherBytes= */ in.readLong(),
                 new ArrayList<>());
         for (int left = in.readInt(); left > 0; left--) {
             origin.stores.add(StoreMark.read(in, withHistories));

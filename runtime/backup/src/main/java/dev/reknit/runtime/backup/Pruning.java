@@ -92,6 +92,7 @@ final class Pruning {
                 && !isRestore.test(before.backup(), after.backup());
     }
 
+    /** Returns the backups of a source to which retention applies, oldest first. */
     private List<Manifest> regular(String source) {
         return catalog.regular()
                 .filter(each -> each.backup().source().equals(source))
@@ -106,14 +107,15 @@ final class Pruning {
         }
         List<Manifest> ofSource = regular(source);
         Manifest newest = ofSource.get(ofSource.size() - 1);
-        Manifest complete = ofSource.stream()
+        Manifest newestComplete = ofSource.stream()
                 .filter(each -> each.backup().missed().isEmpty())
                 .reduce(newest, (one, later) -> later);
-        for (Manifest each : new HashSet<>(List.of(newest, complete))) {
+        for (Manifest each : new HashSet<>(List.of(newest, newestComplete))) {
             verifySuccessor(each, expired);
         }
         List<String> damage = delete(expired.stream().map(Manifest::number).toList(), UNUSED_AFTER_KEEP)
                 .damage();
+        // A damaged manifest also keeps space from being freed, but every new backup already reports that.
         if (catalog.damaged().isEmpty() && !damage.isEmpty()) {
             throw new StoreException("No space was freed in " + storage.folder() + ": " + damage.get(0), null);
         }
@@ -160,6 +162,7 @@ final class Pruning {
 
     /** Deletes backups, and rewrites the packs of which at least the given fraction is then unused. */
     Deletion delete(Collection<Long> numbers, double minUnusedFraction) throws IOException {
+        // Decide from a freshly read index, and without the partial files of a killed process.
         storage.discardIndex();
         ChunkIndex index = storage.index();
         storage.recover();
@@ -174,7 +177,7 @@ final class Pruning {
                 freed += storage.collector(each.getKey()).run(each.getValue(), minUnusedFraction);
             }
         }
-        storage.discardIndex();
+        storage.discardIndex(); // It still lists the deleted packs.
         return new Deletion(List.copyOf(gone), Math.max(0, freed), List.copyOf(damage));
     }
 
@@ -238,16 +241,19 @@ final class Pruning {
     private boolean copyToCurrentKey(Manifest manifest) throws IOException {
         try (ChunkReader from = storage.reader(manifest.key());
                 ChunkReader underCurrentKey = storage.reader();
-                PackWriter to = storage.writer(() -> {})) {
+                PackWriter to = storage.writer(/* afterPack= */ () -> {})) {
             Set<ChunkId> pieces = manifest.pieces(from);
             BackupVerification verification = new BackupVerification(underCurrentKey, new ArrayList<>());
             if (!manifest.key().equals(underCurrentKey.index().key())) {
-                verification.areWhole(
-                        pieces.stream().filter(underCurrentKey.index()::has).toList()); // Drops damaged copies.
+                // Verifying removes damaged chunks from the index, so that they are copied again.
+                boolean unused = verification.areWhole(
+                        pieces.stream().filter(underCurrentKey.index()::has).toList());
             }
             pieces.removeIf(underCurrentKey.index()::has);
             for (ChunkId each : pieces) {
-                to.add(from.bytes(each), from.packing(from.checkIsThere(each).pack()), id -> {});
+                byte[] chunk = from.bytes(each);
+                long pack = from.checkIsThere(each).pack();
+                to.add(chunk, from.packing(pack), /* taker= */ id -> {});
             }
             to.flush();
             // Verifies the new copies before the old ones are deleted.

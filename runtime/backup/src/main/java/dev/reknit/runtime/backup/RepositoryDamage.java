@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Finds and repairs damage in a whole repository. {@link BackupRepository} documents the operations. */
+/** Finds and repairs damage in a whole repository. */
 final class RepositoryDamage {
     private final Folder folder;
     private final Storage storage;
@@ -26,6 +26,7 @@ final class RepositoryDamage {
         this.storage = storage;
     }
 
+    /** Returns the reason, by number, for each backup that has lost its manifest or a pack. Reads no file contents. */
     SortedMap<Long, String> broken() throws IOException {
         Catalog catalog = storage.catalog();
         SortedMap<Long, String> broken = new TreeMap<>(catalog.damaged());
@@ -39,25 +40,29 @@ final class RepositoryDamage {
         return broken;
     }
 
+    /** Reads every chunk of every backup, and returns the damage and the missing keys. */
     List<String> verify(Consumer<BackupProgress> progress) throws IOException {
         while (true) {
             storage.discardIndex();
             List<String> damage = new ArrayList<>();
             Catalog catalog = storage.catalog();
-            verify(catalog, damage, progress);
+            verifyByKey(catalog, damage, progress);
             damage.addAll(new StoreKeys(storage).missing(catalog));
-            // Chunks do not count as missing if another process has deleted their backup in the meantime.
-            if (damage.isEmpty()
-                    || BackupFile.BACKUP
-                            .in(folder)
-                            .containsAll(
-                                    catalog.all().stream().map(Manifest::number).toList())) {
+            // If another process has deleted a backup meanwhile, its chunks only seem lost, so verify again.
+            if (damage.isEmpty() || allStillExist(catalog)) {
                 return damage;
             }
         }
     }
 
-    private Map<String, BackupVerification> verify(
+    private boolean allStillExist(Catalog catalog) throws IOException {
+        return BackupFile.BACKUP
+                .in(folder)
+                .containsAll(catalog.all().stream().map(Manifest::number).toList());
+    }
+
+    /** Verifies the backups under each encryption key, and adds what is wrong to {@code damage}. */
+    private Map<String, BackupVerification> verifyByKey(
             Catalog catalog, List<String> damage, Consumer<BackupProgress> progress) throws IOException {
         damage.addAll(catalog.unreadable().values());
         damage.addAll(storage.index().damage().values());
@@ -74,21 +79,22 @@ final class RepositoryDamage {
         return byKey;
     }
 
+    /** Copies the intact chunks out of damaged packs, renames those packs, and returns the damage. */
     List<String> repair() throws IOException {
         storage.recover();
         storage.discardIndex();
         List<String> damage = new ArrayList<>();
-        Map<String, BackupVerification> byKey = verify(storage.catalog(), damage, progress -> {});
-        Set<Long> packs = new TreeSet<>(storage.index().damage().keySet());
+        Map<String, BackupVerification> byKey = verifyByKey(storage.catalog(), damage, progress -> {});
+        Set<Long> damagedPacks = new TreeSet<>(storage.index().damage().keySet());
         Set<ChunkId> intact = new HashSet<>();
         byKey.values().forEach(each -> {
-            packs.addAll(each.packs());
-            intact.addAll(each.whole());
+            damagedPacks.addAll(each.damagedPacks());
+            intact.addAll(each.intactChunks());
         });
         for (String key : storage.index().keys()) {
-            storage.collector(key).rescue(packs, intact);
+            storage.collector(key).rescue(damagedPacks, intact);
         }
-        for (long each : packs) {
+        for (long each : damagedPacks) {
             folder.rename(BackupFile.PACK.name(each), BackupFile.PACK.name(each) + ".damaged");
         }
         folder.sync();

@@ -78,7 +78,7 @@ public final class Retention {
 
     private static Function<ZonedDateTime, Object> period(String word, String text) {
         return switch (word) {
-            case "latest" -> time -> new Object();
+            case "latest" -> time -> new Object(); // Each backup is a period of its own.
             case "hourly" -> time -> time.toLocalDate() + " " + time.getHour() + time.getOffset();
             case "daily" -> ZonedDateTime::toLocalDate;
             case "weekly" ->
@@ -100,13 +100,20 @@ public final class Retention {
         return kept(oldestFirst, (before, after) -> false);
     }
 
-    /** As the other method. {@code isRestore} tests whether a store was deliberately set back between two backups. */
+    /**
+     * Returns the backups of one source that are kept. If there is a rule with a count, such as {@code 7 daily}, they
+     * include the backup before the most recent loss of data.
+     *
+     * @param isRestore tests whether a store was deliberately set back between two backups, which is no loss
+     */
     Set<Backup> kept(List<Backup> oldestFirst, BiPredicate<Backup, Backup> isRestore) {
         Set<Backup> kept = byRules(oldestFirst);
         kept.addAll(byRules(
                 oldestFirst.stream().filter(each -> each.missed().isEmpty()).toList()));
-        // Also keep the backup before the most recent loss of data.
-        for (int i = oldestFirst.size() - 1; i > 0 && !rules.isEmpty(); i--) {
+        if (rules.isEmpty()) {
+            return kept;
+        }
+        for (int i = oldestFirst.size() - 1; i > 0; i--) {
             if (isLoss(oldestFirst.get(i - 1), oldestFirst.get(i))
                     && !isRestore.test(oldestFirst.get(i - 1), oldestFirst.get(i))) {
                 kept.add(oldestFirst.get(i - 1));
@@ -117,8 +124,8 @@ public final class Retention {
     }
 
     /**
-     * Returns whether data was lost between two backups. This covers backups that predate {@link SuddenLoss}, which
-     * names the backup before each loss.
+     * Returns whether a store has gone back to an earlier position, or a folder has lost more than half of its bytes.
+     * This covers backups that predate {@link SuddenLoss}, which names the backup before each loss.
      */
     private static boolean isLoss(Backup before, Backup after) {
         return before.isStore() ? after.position() < before.position() : after.bytes() < before.bytes() / 2;
@@ -150,14 +157,15 @@ public final class Retention {
      */
     private List<Backup> inWindow(List<Backup> oldestFirst) {
         int first = oldestFirst.size() - 1;
-        boolean mayHaveJumped = true;
+        boolean skipsNextLongGap = true;
         for (Duration covered = Duration.ZERO; first > 0 && covered.compareTo(window) < 0; first--) {
             Duration gap = Duration.between(
                     oldestFirst.get(first - 1).ended(), oldestFirst.get(first).ended());
-            if (gap.isNegative()) {
-                mayHaveJumped = true;
-            } else if (mayHaveJumped && gap.compareTo(window) > 0) {
-                mayHaveJumped = false;
+            boolean clockWasSetBack = gap.isNegative();
+            if (clockWasSetBack) {
+                skipsNextLongGap = true;
+            } else if (skipsNextLongGap && gap.compareTo(window) > 0) {
+                skipsNextLongGap = false;
             } else {
                 covered = covered.plus(gap);
             }

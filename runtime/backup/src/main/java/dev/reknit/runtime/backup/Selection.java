@@ -141,7 +141,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
     }
 
     /** Returns whether a file is of a type that backups do not hold, such as a socket. */
-    private static boolean isSpecialFile(Path place) throws IOException {
+    static boolean isSpecialFile(Path place) throws IOException {
         return FileAttributes.read(place, /* name= */ "") == null;
     }
 }

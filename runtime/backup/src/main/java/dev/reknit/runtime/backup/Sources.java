@@ -126,7 +126,7 @@ final class Sources {
         List<Manifest> all = new ArrayList<>(catalog.regular().toList());
         Collections.reverse(all);
         Set<String> seen = new HashSet<>();
-        all.removeIf(each -> !seen.add(each.backup().source()));
+        all.removeIf(each -> !seen.add(each.backup().source())); // Keeps the newest backup of each source.
         return all;
     }
 

@@ -40,7 +40,7 @@ final class StoreBackup {
     private final Folder store;
 
     /** The store's files in the earlier backups, by name. Removing one has it read from the store again. */
-    private final Map<String, Entry> known;
+    private final Map<String, Entry> earlierFiles;
 
     private final BackupWriter writer;
 
@@ -56,6 +56,7 @@ final class StoreBackup {
     /** The entries of the consistent set that {@link #storeFiles} has last stored, by name. */
     private final SortedMap<String, Entry> files = new TreeMap<>();
 
+    /** The last position of the log that has been stored. */
     private long position;
 
     /** False if the copy could not be checked for missing files, because a key is missing. */
@@ -65,12 +66,12 @@ final class StoreBackup {
     private @Nullable CopyInfo givenInfo;
 
     /** The entry of each file that was stored or reused. It may include files that the final copy does not need. */
-    private final Map<String, Entry> entriesByName = new HashMap<>();
+    private final Map<String, Entry> storedEntries = new HashMap<>();
 
     StoreBackup(
             Folder store,
             String path,
-            Map<String, Entry> known,
+            Map<String, Entry> earlierFiles,
             BackupWriter writer,
             ChunkReader reader,
             @Nullable KeyProvider keys,
@@ -78,7 +79,7 @@ final class StoreBackup {
         this.lastKnownPack = lastKnownPack;
         this.store = store;
         this.path = path;
-        this.known = known;
+        this.earlierFiles = earlierFiles;
         this.writer = writer;
         this.reader = reader;
         this.keys = keys;
@@ -92,7 +93,7 @@ final class StoreBackup {
      */
     StoreBackup ofReplaced(@Nullable CopyInfo info) {
         givenInfo = info;
-        known.keySet().removeIf(StoreLayout::isSegment);
+        earlierFiles.keySet().removeIf(StoreLayout::isSegment);
         return this;
     }
 
@@ -118,7 +119,7 @@ final class StoreBackup {
         }
         // An earlier backup may have a damaged file that has since been repaired.
         boolean forgotDamagedFiles =
-                known.keySet().removeAll(flaws.stream().map(Flaw::file).toList());
+                earlierFiles.keySet().removeAll(flaws.stream().map(Flaw::file).toList());
         if (forgotDamagedFiles) {
             copy = storeFiles();
             flaws = findDamage(copy);
@@ -157,7 +158,7 @@ final class StoreBackup {
                         History.of(store),
                         StoreFiles.endsWithClose(copy) ? position - 1 : position,
                         StoreLayout.copyId(store),
-                        !History.isUnknown(store));
+                        /* isRecorded= */ !History.isUnknown(store));
     }
 
     private static List<String> keysOf(Folder copy) throws IOException {
@@ -170,7 +171,7 @@ final class StoreBackup {
     private Folder storeFiles() throws IOException {
         files.clear();
         for (StoreFiles.Part each : StoreFiles.read(store, this::storeOrReuse)) {
-            files.put(each.name(), Objects.requireNonNull(entriesByName.get(each.name())));
+            files.put(each.name(), Objects.requireNonNull(storedEntries.get(each.name())));
             position = Math.max(position, each.next() - 1);
         }
         writer.flush();
@@ -194,13 +195,18 @@ final class StoreBackup {
     }
 
     /**
-     * Stores one file. Its entry reuses two fields: the modification time holds the end of the file's records, and the
-     * inode number holds the next log position or, for a snapshot, an identifying checksum.
+     * Stores one file, or reuses the unchanged snapshot of an earlier backup. The entry gives three fields other
+     * meanings:
+     *
+     * <ul>
+     *   <li>{@code modified} is the end of the file's records.
+     *   <li>{@code file} is the next log position or, for a snapshot, an identifying checksum.
+     *   <li>{@code changed} is 0 for a segment, which therefore never counts as unchanged, and 1 for a snapshot.
+     * </ul>
      */
     private void storeOrReuse(StoreFiles.Part part, DataFile file) throws IOException {
         boolean isSnapshot = part.next() == 0;
-        long number = isSnapshot ? identity(file) : part.next();
-        // Only a snapshot can be reused below: an entry whose time of change is 0 never counts as unchanged.
+        long positionOrChecksum = isSnapshot ? identity(file) : part.next();
         Entry entry = new Entry(
                 FileNames.join(path, part.name()),
                 Entry.Kind.FILE,
@@ -209,20 +215,20 @@ final class StoreBackup {
                 /* group= */ 0,
                 /* modified= */ part.end(),
                 /* changed= */ isSnapshot ? 1 : 0,
-                /* file= */ number,
+                /* file= */ positionOrChecksum,
                 part.bytes(),
                 /* target= */ "",
                 List.of());
-        Entry before = known.get(part.name());
+        Entry before = earlierFiles.get(part.name());
         if (before != null && entry.isAsIn(before) && reader.index().hasAll(before.pieces())) {
-            entriesByName.put(part.name(), before);
+            storedEntries.put(part.name(), before);
             return;
         }
         ContentWriter.Stored stored = content(file, part.end(), writer);
         if (stored.bytes() < part.end()) {
             throw new IOException(part.name() + " became shorter while it was read");
         }
-        entriesByName.put(part.name(), entry.with(stored.pieces()));
+        storedEntries.put(part.name(), entry.with(stored.pieces()));
     }
 
     /** Stores the first bytes of a file. */

@@ -15,16 +15,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles a store's state at a point in time from its backups: the snapshots of the last earlier backup, and the
- * journal from there on, as later backups extend it. Only the backups that lead to one {@link History} are combined.
- * Among those, a backup whose journal does not continue the earlier ones is skipped: it belongs to a branch that has no
- * id.
+ * Assembles a store's state at a point in time from its backups: the snapshots of the last earlier backup, the
+ * <i>base</i>, and the journal from there on, as later backups extend it.
  *
- * <p>For a journal segment, {@link Entry#file} is not an inode number, but the position that follows its last record.
+ * <p>A restore or a takeover starts a new branch of the journal, which a {@link History} identifies. Only the backups
+ * of one <i>lineage</i>, those that lead to one such branch, are combined. Among those, a backup whose journal does not
+ * continue the earlier ones is skipped: it belongs to a branch that has no id.
  */
 final class StoreHistory {
     /** Stands for the index of a backup where there is none. */
     private static final int NONE = -1;
+
+    // The names of two copies of a segment while they are compared.
+    private static final String LATER = "a";
+    private static final String EARLIER = "b";
 
     private final List<Manifest.StorePart> oldestFirst;
     private final ChunkReader reader;
@@ -39,9 +43,9 @@ final class StoreHistory {
      *
      * @param base the last backup before that point; null if the journal is complete from its beginning
      * @param files the files by name
-     * @param history those files, plus the snapshots of later backups
+     * @param withLaterSnapshots those files, plus the snapshots of the later backups that were used
      */
-    record Found(@Nullable Backup base, Map<String, Entry> files, Map<String, Entry> history) {}
+    record Found(@Nullable Backup base, Map<String, Entry> files, Map<String, Entry> withLaterSnapshots) {}
 
     /**
      * Finds the files for a point in time.
@@ -52,12 +56,13 @@ final class StoreHistory {
      */
     @Nullable
     Found find(Predicate<Backup> isBefore, Predicate<Backup> reaches) throws IOException {
-        Set<Long> tried = new HashSet<>();
+        Set<Long> triedBranches = new HashSet<>();
         for (Manifest.StorePart end : oldestFirst) {
-            History history = end.info().history();
-            if (reaches.test(end.backup()) && tried.add(history.id())) {
+            History branch = end.info().history();
+            if (reaches.test(end.backup()) && !triedBranches.contains(branch.id())) {
+                triedBranches.add(branch.id());
                 List<Manifest.StorePart> lineage = oldestFirst.stream()
-                        .filter(each -> each.info().leadsTo(history))
+                        .filter(each -> each.info().leadsTo(branch))
                         .toList();
                 Found found = new StoreHistory(lineage, reader).findInLineage(isBefore, reaches);
                 if (found != null) {
@@ -80,38 +85,46 @@ final class StoreHistory {
     }
 
     /**
-     * Extends a backup with the journals of the backups from an index on. If the journal forks without a new id, also
-     * tries the second branch.
+     * Extends a base with the journals of later backups, until one reaches the point. If none does, and the journal has
+     * forked without a new id, tries again from the fork.
      *
-     * @param index the index of the backup to extend; {@link #NONE} to begin with an empty journal
+     * @param baseIndex {@link #NONE} to begin with an empty journal
+     * @param from the index of the first backup that may extend it
      */
-    private @Nullable Found extend(int index, int from, Predicate<Backup> reaches) throws IOException {
-        Backup base = index == NONE ? null : oldestFirst.get(index).backup();
+    private @Nullable Found extend(int baseIndex, int from, Predicate<Backup> reaches) throws IOException {
+        Backup base = baseIndex == NONE ? null : oldestFirst.get(baseIndex).backup();
         Map<String, Entry> files =
-                index == NONE ? new TreeMap<>() : oldestFirst.get(index).files(reader);
-        Map<String, Entry> history = new TreeMap<>();
+                baseIndex == NONE ? new TreeMap<>() : oldestFirst.get(baseIndex).files(reader);
+        Map<String, Entry> withLaterSnapshots = new TreeMap<>();
+        boolean wasExtended = false;
         boolean reachesPoint = base != null && reaches.test(base);
         int fork = NONE;
         for (int i = from; i < oldestFirst.size() && !reachesPoint; i++) {
             Map<String, Entry> later = oldestFirst.get(i).files(reader);
             if (continues(journal(files), journal(later))) {
                 journal(later).forEach((name, entry) -> files.merge(name, entry, StoreHistory::longer));
-                history.putAll(later);
+                withLaterSnapshots.putAll(later);
+                wasExtended = true;
                 reachesPoint = reaches.test(oldestFirst.get(i).backup());
-            } else if (fork == NONE && !history.isEmpty()) {
+            } else if (fork == NONE && wasExtended) {
                 fork = i; // The first backup that contradicts an extension may begin another branch.
             }
         }
         if (!reachesPoint) {
-            return fork == NONE ? null : extend(index, fork, reaches);
+            return fork == NONE ? null : extend(baseIndex, fork, reaches);
         }
-        history.putAll(files);
-        return new Found(base, files, history);
+        withLaterSnapshots.putAll(files);
+        return new Found(base, files, withLaterSnapshots);
     }
 
     /** Returns the longer of two versions of a segment. */
-    private static Entry longer(Entry before, Entry after) {
-        return before.file() < after.file() ? after : before;
+    private static Entry longer(Entry earlier, Entry later) {
+        return nextPosition(earlier) < nextPosition(later) ? later : earlier;
+    }
+
+    /** Returns the position after a segment's last record, which its entry has in place of an inode number. */
+    private static long nextPosition(Entry segment) {
+        return segment.file();
     }
 
     private static Map<String, Entry> journal(Map<String, Entry> files) {
@@ -129,12 +142,13 @@ final class StoreHistory {
             return firstPosition(later) == 1;
         }
         String last = new ArrayList<>(journal.keySet()).get(journal.size() - 1);
-        Entry before = journal.get(last);
-        Entry after = later.get(last);
-        if (before == null) {
+        Entry earlierCopy = journal.get(last);
+        Entry laterCopy = later.get(last);
+        if (earlierCopy == null) {
             return false;
         }
-        return after == null ? firstPosition(later) == before.file() : beginsWith(after, before);
+        // The later journal must either have the last segment too, or begin directly after it.
+        return laterCopy == null ? firstPosition(later) == nextPosition(earlierCopy) : isPrefix(earlierCopy, laterCopy);
     }
 
     /** Returns the position at which a journal begins, from the name of its first segment. */
@@ -143,15 +157,18 @@ final class StoreHistory {
         return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 
-    private boolean beginsWith(Entry later, Entry before) throws IOException {
-        if (later.file() < before.file()) {
+    /** Returns whether a later copy of a segment has all records of an earlier one, apart from erasures. */
+    private boolean isPrefix(Entry earlier, Entry later) throws IOException {
+        if (nextPosition(later) < nextPosition(earlier)) {
             return false;
         }
-        try (BackupFolder folder = new BackupFolder(Map.of("a", later, "b", before), reader, "");
-                DataFile one = folder.open("a");
-                DataFile other = folder.open("b")) {
-            return later.pieces().equals(before.pieces())
-                    || StoreFiles.goesOn(other, one, firstPosition(Map.of(FileNames.last(before.path()), before)));
+        // Both copies have the same name, so they are opened through a view that names them differently.
+        try (BackupFolder view = new BackupFolder(Map.of(LATER, later, EARLIER, earlier), reader, "");
+                DataFile laterFile = view.open(LATER);
+                DataFile earlierFile = view.open(EARLIER)) {
+            return later.pieces().equals(earlier.pieces())
+                    || StoreFiles.goesOn(
+                            earlierFile, laterFile, firstPosition(Map.of(FileNames.last(earlier.path()), earlier)));
         }
     }
 }

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * released.
  */
 final class AdaptiveLimit {
-    /** The start of an attempt under a fixed limit. As a bit of another start, it marks a sequence number. */
-    static final long UNTIMED = StripedPermits.MAX_CELLS;
+    /** The bit of a start that marks it as a sequence number. */
+    private static final long UNTIMED = StripedPermits.MAX_CELLS;
+
+    /** The start of an attempt under a fixed limit. It is the sequence number 0, which {@link #begun} skips. */
+    static final long NO_START = UNTIMED;
 
     /** The distance between two starts, which leaves the bits of the cell and of {@link #UNTIMED} free. */
     private static final long STEP = 2 * UNTIMED;
@@ -80,7 +83,7 @@ final class AdaptiveLimit {
             if (gradient != null) {
                 gradient.upperBound(bound);
             }
-            applyLowerLimit();
+            applyLimit();
         } finally {
             lock.unlock();
         }
@@ -99,8 +102,9 @@ final class AdaptiveLimit {
                 // Keep later sequence numbers above this time, so that both kinds of start stay in order.
                 sequence = now - sequence > 0 ? now : sequence;
                 timeouts.admitted(now);
-                if (!timeouts.isLimiting()) {
-                    applyLowerLimit();
+                boolean wasLifted = !timeouts.isLimiting();
+                if (wasLifted) {
+                    applyLimit();
                 }
             } finally {
                 lock.unlock();
@@ -109,7 +113,10 @@ final class AdaptiveLimit {
         return avoidSpecialTickets(now);
     }
 
-    /** Avoids the starts at which a ticket could equal {@code QUIET} (0), {@code NOT_ENTERED} or {@code LEFT}. */
+    /**
+     * Skips the starts at which a ticket could equal a special ticket of {@code Admission}: {@code QUIET} is 0, and
+     * {@code NOT_ENTERED} and {@code LEFT} are the two lowest values.
+     */
     private static long avoidSpecialTickets(long start) {
         return start == 0 || start == Long.MIN_VALUE ? start + STEP : start;
     }
@@ -148,8 +155,8 @@ final class AdaptiveLimit {
 
     /** Records an answer, before its permit is released. */
     void answered(long ticket) {
-        // The attempt began under a fixed limit, so it has no start.
-        if (start(ticket) == UNTIMED) {
+        // Without a start, the answer cannot be ordered among the other attempts.
+        if (start(ticket) == NO_START) {
             return;
         }
         if (timeouts.isLimiting()) {
@@ -169,7 +176,7 @@ final class AdaptiveLimit {
                 timeouts.answered(start, isTime(start), now(), permits.running());
             }
             if (timeouts.limit() != before) {
-                applyLowerLimit();
+                applyLimit();
             }
         } finally {
             lock.unlock();
@@ -186,7 +193,7 @@ final class AdaptiveLimit {
         }
         try {
             if (gradient.ended(start(ticket), now(), permits.running(), failed)) {
-                applyLowerLimit();
+                applyLimit();
             }
         } finally {
             lock.unlock();
@@ -201,7 +208,7 @@ final class AdaptiveLimit {
         try {
             boolean raised = timeouts.exhausted(now(), permits.running());
             if (raised) {
-                applyLowerLimit();
+                applyLimit();
             }
             return raised;
         } finally {
@@ -209,7 +216,8 @@ final class AdaptiveLimit {
         }
     }
 
-    private void applyLowerLimit() {
+    /** Gives the permits the lower of the two limits, which may be higher than before. */
+    private void applyLimit() {
         assert lock.isHeldByCurrentThread();
         permits.measured(this, Math.min(gradient == null ? maxLimit : gradient.limit(), timeouts.limit()));
     }

@@ -28,13 +28,17 @@ import org.jspecify.annotations.Nullable;
  * ends.
  */
 final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier {
-    private static final long NO_TICKET = Admission.QUIET;
+    /** A value that {@link Permits#ticket} never returns. */
+    private static final long NO_TICKET = 0;
 
     private final BulkheadPolicy policy;
     private final Permits permits;
     private final Run run;
 
-    /** The deadline of the enclosing calls. The deadlines of this call are not bound while a layer is created. */
+    /**
+     * The deadline of the enclosing calls; that of this call is not bound while a layer is created. It serves only to
+     * schedule an {@link OverduePermit} for a stage, so a blocking method has {@code NONE}.
+     */
     private final Deadline enclosingDeadline;
 
     /** Runs after each permit is released, and after each nested attempt. */
@@ -46,7 +50,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** When the latest attempt began to wait for a permit. */
     private long waitsSinceNanos;
 
-    // The current attempt; endAttempt resets these fields. At most one of the first three is set.
+    // The current attempt; endAttempt resets these fields. It is in one of these states:
+    //   own      ticket is set; overdue is set too if started has scheduled a release
+    //   queued   queued is set; leaveQueue changes this to own or nested, or to no permit if none was granted
+    //   nested   leaveEnclosing is set; the enclosing permit is borrowed, unless usesWithoutBorrowing is set
 
     /** The ticket of the attempt's own permit; {@link #NO_TICKET} if it has none. */
     private long ticket = NO_TICKET;
@@ -66,22 +73,26 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** The attempt that has the permit, waits for it, or is nested; null between attempts. */
     private @Nullable AdmittedAttempt attempt;
 
-    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket, Runnable afterRelease) {
+    /**
+     * Creates the layer, and takes over the first attempt if the fast path has admitted it.
+     *
+     * @param firstTicket that attempt's ticket from the fast path; {@link Admission#QUIET} if it is nested
+     */
+    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long firstTicket, Runnable afterRelease) {
         this.afterRelease = afterRelease;
         this.permits = permits;
         this.policy = policy;
         this.run = run;
         this.enclosingDeadline = run.method().asynchronous() ? Deadline.current() : Deadline.NONE;
-        // The ticket tells how the fast path has treated the first attempt.
-        boolean isNested = ticket == Admission.QUIET;
-        boolean isAdmitted = ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT;
+        boolean isNested = firstTicket == Admission.QUIET;
+        boolean isAdmitted = firstTicket != Admission.NOT_ENTERED && firstTicket != Admission.LEFT;
         if (isNested) {
             AdmittedAttempt enclosing = policy.enclosing(permits);
             if (enclosing != null) {
                 beginNested(enclosing, /* borrowed= */ false);
             }
         } else if (isAdmitted) {
-            this.ticket = ticket;
+            ticket = firstTicket;
             begin(AdmissionStack.take(permits.id, /* ticket= */ 0));
             recordAccepted(/* waitedNanos= */ 0);
         }
@@ -94,9 +105,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         AdmittedAttempt enclosing = policy.enclosing(permits);
         if (enclosing != null) {
             // A nested attempt uses the enclosing permit, unless it must borrow it and it is already lent.
-            boolean borrows = policy.borrows(AdmissionStack.ofThread(), permits);
-            if (!borrows || enclosing.borrow()) {
-                beginNested(enclosing, borrows);
+            boolean mustBorrow = policy.mustBorrow(AdmissionStack.ofThread(), permits);
+            boolean borrowed = mustBorrow && enclosing.borrow();
+            if (borrowed || !mustBorrow) {
+                beginNested(enclosing, borrowed);
                 return null;
             }
         }
@@ -195,7 +207,11 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         long left = leaveEnclosing == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
         // False without a deadline, with an unlimited grace period, and if their sum overflows.
         boolean canBecomeOverdue = left < Long.MAX_VALUE - policy.graceNanos();
-        if (canBecomeOverdue && leaveQueueAndGetTicket() != NO_TICKET) {
+        if (!canBecomeOverdue) {
+            return stage;
+        }
+        leaveQueue();
+        if (ticket != NO_TICKET) {
             OwnPermitRelease release = newRelease(ticket, /* failed= */ true);
             overdue = OverduePermit.after(
                     left + policy.graceNanos(), run.environment().scheduler(), () -> {
@@ -230,6 +246,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         return true;
     }
 
+    /**
+     * Ends an attempt that may still be running. It keeps its permit until the returned action is run, within the grace
+     * period.
+     */
     @Override
     public @Nullable Runnable abandoned() {
         AdmittedAttempt ending = attempt;
@@ -247,30 +267,38 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** Reports the outcome of an attempt with its own permit to an adaptive limit. */
     private void reportToAdaptiveLimit(boolean abandoned) {
         AdaptiveLimit adaptive = permits.adaptingToTimeouts();
-        if (adaptive != null && leaveQueueAndGetTicket() != NO_TICKET) {
+        if (adaptive == null) {
+            return;
+        }
+        leaveQueue();
+        if (ticket != NO_TICKET) {
             adaptive.decided(ticket, run, abandoned);
         }
     }
 
     /** Releases the permit when the work has ended, or at the latest when the grace period is over. */
     private void releaseWhenEnded(UnfinishedWork work, Runnable release) {
+        // Only an attempt's own permit lingers; the enclosing attempt accounts for a nested one.
         if (release instanceof OwnPermitRelease own) {
             own.beginLingering();
         }
         long grace = policy.graceNanos();
+        boolean needsTimer = grace != 0 && grace != Long.MAX_VALUE;
         work.whenEnded(
                 release,
-                expiry -> grace == 0 || grace == Long.MAX_VALUE
-                        ? () -> {}
-                        : run.environment().scheduler().schedule(grace, expiry)::cancel);
+                expiry -> needsTimer ? run.environment().scheduler().schedule(grace, expiry)::cancel : () -> {});
         if (grace == 0) {
             work.end();
         }
     }
 
-    /** Ends the attempt, and returns the action that releases its permit; null if it has none. */
+    /**
+     * Ends the attempt, and returns the action that gives up its permit; null if it never got one. For its own permit,
+     * that is an {@link OwnPermitRelease}. For a nested attempt, the action ends the use of the enclosing permit.
+     */
     private @Nullable Runnable endAttempt(boolean failed) {
-        long held = leaveQueueAndGetTicket();
+        leaveQueue();
+        long held = ticket;
         boolean wasOverdue = overdue != null && !overdue.cancel();
         Runnable leave = leaveEnclosing;
         ticket = NO_TICKET;
@@ -285,36 +313,37 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
                 afterRelease.run();
             };
         }
-        // The OverduePermit has already released the permit.
+        // The OverduePermit has already released the permit. The result is not null, since the attempt had one.
         if (wasOverdue) {
             return () -> {};
         }
         return held == NO_TICKET ? null : newRelease(held, failed);
     }
 
-    /** Takes a queued attempt out of the queue, and returns the ticket of the attempt's own permit, if it has one. */
-    private long leaveQueueAndGetTicket() {
+    /** Ends the wait of a queued attempt, and takes over the permit that it was granted, if any. */
+    private void leaveQueue() {
         if (queued != null) {
-            ticket = collectGrant(queued);
+            collectGrant(queued);
             queued = null;
         }
-        return ticket;
     }
 
     /**
-     * Returns the ticket that a queued attempt was granted, or else {@link #NO_TICKET}. If the attempt has borrowed the
-     * enclosing permit instead, sets {@link #leaveEnclosing}.
+     * Sets {@link #ticket} if a queued attempt was granted its own permit, or {@link #leaveEnclosing} if it has
+     * borrowed one.
      */
-    private long collectGrant(QueuedCall call) {
-        if (call.leave()) {
-            return NO_TICKET;
+    private void collectGrant(QueuedCall call) {
+        boolean leftWithoutPermit = call.leave();
+        if (leftWithoutPermit) {
+            ticket = NO_TICKET;
+            return;
         }
         // Count the attempt as accepted now. This is later than the grant of the permit, but still before the call
         // ends.
         recordAccepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
         leaveEnclosing = call.loan();
-        return leaveEnclosing == null ? call.ticket() : NO_TICKET;
+        ticket = leaveEnclosing == null ? call.ticket() : NO_TICKET;
     }
 
     private OwnPermitRelease newRelease(long held, boolean failed) {

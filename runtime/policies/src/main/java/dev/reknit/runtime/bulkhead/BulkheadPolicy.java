@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * otherwise rejected. An asynchronous one takes the detour to its {@link BulkheadLayer}, which {@linkplain #queue
  * queues} it. A <i>nested</i> attempt, one within an attempt of the same bulkhead, uses that attempt's permit. If it
  * may run beside others, it must <i>borrow</i> the permit, which only one can do at a time.
+ *
+ * <p>A <i>cell</i> is the stripe of {@link StripedPermits} that a permit was taken from. The {@link AdmissionStack} of
+ * a thread lists the attempts that it is within.
  */
 final class BulkheadPolicy implements Policy {
     private final Bulkhead bulkhead;
@@ -46,6 +49,8 @@ final class BulkheadPolicy implements Policy {
     private final Admission admission;
     private final BulkheadBean bean;
     private final BulkheadMeters meters;
+
+    /** Shows whether a policy of the method runs its attempts on other threads. */
     private final AttemptThreads.Share threads;
 
     BulkheadPolicy(Bulkhead bulkhead, PlanContext context) {
@@ -130,14 +135,21 @@ final class BulkheadPolicy implements Policy {
         return AdmissionStack.contains(stack, permits.id) && nests;
     }
 
-    /** Returns whether a nested attempt may run beside others, and so must borrow the enclosing permit. */
-    boolean borrows(long[] stack, Permits permits) {
+    /**
+     * Returns whether a nested attempt may run beside others, and so must borrow the enclosing permit. It may if it is
+     * asynchronous, if a policy runs the method's attempts on other threads, or if it is detached from the enclosing
+     * one.
+     */
+    boolean mustBorrow(long[] stack, Permits permits) {
         return queues() || threads.isUsed() || AdmissionStack.isDetachedFrom(stack, permits.id);
     }
 
-    /** Admits a nested first attempt without a permit of its own, unless its layer must borrow the enclosing one. */
+    /**
+     * Admits a nested first attempt without a permit of its own. Its ticket is {@code QUIET}, because it has nothing to
+     * release. An attempt that must borrow takes the detour to its layer instead.
+     */
     long enterNested(long[] stack, Permits permits) {
-        if (borrows(stack, permits)) {
+        if (mustBorrow(stack, permits)) {
             throw Detour.TAKEN;
         }
         return Admission.QUIET;

@@ -51,14 +51,16 @@ final class GradientLimit {
     /** How much longer an attempt may take before that counts as waiting. */
     static final double TOLERANCE = 1.1;
 
-    /**
-     * The number of standard errors that are attributed to noise when deciding to start rejecting calls. Other
-     * decisions use {@code LIKELY}.
-     */
-    private static final int CERTAIN = 4;
+    /** The standard errors by which a slowdown must exceed noise before calls are rejected. */
+    private static final int CERTAIN_ERRORS = 4;
 
-    private static final int LIKELY = 2;
+    /** The standard errors by which a change of latency must exceed noise in all other decisions. */
+    private static final int LIKELY_ERRORS = 2;
+
     private static final int CONSECUTIVE = 3;
+
+    /** The number of consecutive windows that must be settled; see {@link #watch}. */
+    private static final int SETTLED_WINDOWS = 2;
 
     private enum Phase {
         /** The limit is the upper bound. {@code watch} changes to LIMITING after consecutive slow windows. */
@@ -147,6 +149,8 @@ final class GradientLimit {
      */
     boolean ended(long begun, long now, int running, boolean failed) {
         long took = now - begun;
+        // The concurrency is known only when an attempt ends. It is assumed to have held since the previous end, but
+        // not before this attempt began, since the system may have been idle then.
         busyNanos += (double) running * Math.min(took, now - lastEndNanos);
         endedNanos += took;
         lastEndNanos = now;
@@ -196,7 +200,7 @@ final class GradientLimit {
     private boolean isPilingUp(int running) {
         return running > TOLERANCE * runningAtStart
                 && window.count() > 0
-                && window.slowdown(baseline, CERTAIN) > TOLERANCE;
+                && window.slowdown(baseline, CERTAIN_ERRORS) > TOLERANCE;
     }
 
     private void endWindow(long now) {
@@ -212,15 +216,19 @@ final class GradientLimit {
         peakRunning = 0;
     }
 
-    /** Compares a window with the baseline while there is no limit: starts limiting, or updates the baseline. */
+    /**
+     * Compares a window with the baseline while there is no limit. Slow windows start the limiting, unless the load is
+     * low. A fast or normal window changes the baseline only if it is <i>settled</i>: if the attempts that ended in it
+     * account for its busy time, so that its latencies are representative.
+     */
     private void watch(long now) {
-        boolean slow = window.slowdown(baseline, CERTAIN) > TOLERANCE;
+        boolean slow = window.slowdown(baseline, CERTAIN_ERRORS) > TOLERANCE;
         slowWindows = slow ? slowWindows + 1 : 0;
         // When traffic rises, the fast attempts end first. By Little's law, endedNanos and busyNanos agree once the
         // slow attempts end too.
-        settledWindows = endedNanos * TOLERANCE >= busyNanos ? Math.min(2, settledWindows + 1) : 0;
-        boolean settled = settledWindows == 2;
-        fastWindows = settled && baseline.slowdown(window, LIKELY) > TOLERANCE ? fastWindows + 1 : 0;
+        settledWindows = endedNanos * TOLERANCE >= busyNanos ? Math.min(SETTLED_WINDOWS, settledWindows + 1) : 0;
+        boolean settled = settledWindows == SETTLED_WINDOWS;
+        fastWindows = settled && baseline.slowdown(window, LIKELY_ERRORS) > TOLERANCE ? fastWindows + 1 : 0;
         if ((slow && peakRunning <= PROBE_LIMIT) || fastWindows == CONSECUTIVE) {
             // Replace the baseline: either the system is slow even without load, or it has become faster.
             baseline.replaceBy(window);
@@ -231,7 +239,7 @@ final class GradientLimit {
             phase = Phase.LIMITING;
             limit = Math.min(maxLimit, peakRunning);
             adjust(now);
-        } else if (settled && fastWindows == 0 && window.slowdown(baseline, LIKELY) <= TOLERANCE) {
+        } else if (settled && fastWindows == 0 && window.slowdown(baseline, LIKELY_ERRORS) <= TOLERANCE) {
             baseline.addAll(window); // A normal window refines the baseline.
         }
     }
@@ -248,7 +256,7 @@ final class GradientLimit {
 
     /** Applies the formula, unless limiting can end or a probe is due. */
     private void adjust(long now) {
-        double slowdown = window.slowdown(baseline, LIKELY);
+        double slowdown = window.slowdown(baseline, LIKELY_ERRORS);
         double gradient = slowdown <= TOLERANCE ? 1 : Math.max(0.5, TOLERANCE / slowdown);
         double next = Math.max(1, Math.min(maxLimit, gradient * limit + Math.sqrt(limit)));
         boolean isHalfUsed = 2 * peakRunning >= limit();

@@ -11,7 +11,13 @@ import dev.reknit.runtime.scope.Keys;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Applies a bulkhead to each key or object, and keeps the key pinned while an attempt waits or runs. */
+/**
+ * Applies a bulkhead to each key or object. An attempt <i>pins</i> the key's compartment, which holds its permits, so
+ * that the compartment is not removed while the attempt waits or runs.
+ *
+ * <p>Each pin is undone once. A {@link BulkheadLayer} unpins when it gives up the attempt's permit. This class unpins
+ * on the fast path, and for an attempt that never got a permit.
+ */
 final class KeyedBulkhead implements Admission {
     private final BulkheadPolicy policy;
     private final CallScope scope;
@@ -50,11 +56,11 @@ final class KeyedBulkhead implements Admission {
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
         KeyedPermits.Compartment compartment = keys.pinned(scope.key(self, key));
-        if (!compartment.permits().leave(ticket)) {
-            return false;
+        boolean released = compartment.permits().leave(ticket);
+        if (released) {
+            compartment.unpin();
         }
-        compartment.unpin();
-        return true;
+        return released;
     }
 
     Layer around(Run run, long ticket) {
@@ -63,6 +69,7 @@ final class KeyedBulkhead implements Admission {
 
     private record Pinned(KeyedPermits.Compartment compartment, BulkheadLayer layer) {}
 
+    /** Creates a {@link BulkheadLayer} for each attempt, since the compartment may be replaced between two attempts. */
     private final class PinningLayer implements Layer, AdmittedAttempt.Source {
         private final Run run;
         private @Nullable Pinned attempt;
@@ -104,8 +111,11 @@ final class KeyedBulkhead implements Admission {
         public long after() {
             Pinned ended = attempt;
             attempt = null;
-            // The layer unpins when it releases the permit. If the attempt has no permit, that is done here.
-            if (ended != null && !ended.layer.endAndRelease()) {
+            if (ended == null) {
+                return PASS;
+            }
+            boolean hadPermit = ended.layer.endAndRelease();
+            if (!hadPermit) {
                 ended.compartment.unpin();
             }
             return PASS;
@@ -119,7 +129,8 @@ final class KeyedBulkhead implements Admission {
                 return null;
             }
             Runnable release = ended.layer.abandoned();
-            if (release == null) {
+            boolean hadPermit = release != null;
+            if (!hadPermit) {
                 ended.compartment.unpin();
             }
             return release;

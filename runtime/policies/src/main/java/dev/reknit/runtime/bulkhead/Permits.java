@@ -41,11 +41,12 @@ public final class Permits implements BulkheadState {
     private final AtomicInteger lingering = new AtomicInteger();
 
     /**
-     * The waiters in order of arrival, with constant-time removal. The monitor also guards the volatile writes.
+     * The waiters in order of arrival, with constant-time removal. The volatile fields are written under the lock too.
      */
     @GuardedBy("this")
     private final Set<Waiter> queue = new LinkedHashSet<>();
 
+    /** The number of attempts that may run at a time. */
     @GuardedBy("this")
     private int limit;
 
@@ -105,7 +106,10 @@ public final class Permits implements BulkheadState {
         return adaptiveLimit != null && adaptiveLimit.exhausted() ? take() : StripedPermits.NONE;
     }
 
-    /** Releases a permit, which may then be {@linkplain Waiter#granted granted} to a waiter. */
+    /**
+     * Puts a permit back into its cell, without telling the adaptive limit. It may then be
+     * {@linkplain Waiter#granted granted} to a waiter.
+     */
     void give(int cell) {
         stripes.give(cell);
         if (unsettled != 0) {
@@ -183,12 +187,12 @@ public final class Permits implements BulkheadState {
 
     /**
      * Returns the ticket for a permit that was just taken. The six lowest bits hold the cell, and the other bits hold
-     * the start of the attempt or {@link AdaptiveLimit#UNTIMED}. The ticket never equals one of the special
+     * the start of the attempt or {@link AdaptiveLimit#NO_START}. The ticket never equals one of the special
      * tickets of admissions.
      */
     long ticket(int cell) {
         AdaptiveLimit adaptiveLimit = adaptive;
-        return (adaptiveLimit == null ? AdaptiveLimit.UNTIMED : adaptiveLimit.begun()) | cell;
+        return (adaptiveLimit == null ? AdaptiveLimit.NO_START : adaptiveLimit.begun()) | cell;
     }
 
     /** Returns the adaptive limit; null unless it adapts to timeouts. */
@@ -204,7 +208,11 @@ public final class Permits implements BulkheadState {
      */
     boolean leave(long ticket) {
         AdaptiveLimit adaptiveLimit = adaptingToTimeouts();
-        if ((adaptiveLimit != null && Thread.currentThread().isInterrupted()) || !AdmissionStack.pop(id)) {
+        if (adaptiveLimit != null && Thread.currentThread().isInterrupted()) {
+            return false;
+        }
+        boolean popped = AdmissionStack.pop(id);
+        if (!popped) {
             return false;
         }
         if (adaptiveLimit != null) {
@@ -214,7 +222,7 @@ public final class Permits implements BulkheadState {
         return true;
     }
 
-    /** Releases the permit of a ticket. */
+    /** Reports the end of an attempt to the adaptive limit, and {@linkplain #give gives} its permit back. */
     void release(long ticket, boolean failed) {
         AdaptiveLimit adaptiveLimit = adaptive;
         if (adaptiveLimit != null) {
@@ -306,7 +314,7 @@ public final class Permits implements BulkheadState {
         limit = permits;
         if (issued < limit) {
             stripes.add(limit - issued);
-            resizeReleases += stripes.cells();
+            resizeReleases += stripes.cells(); // Adding permits counts as one release in each cell.
             issued = limit;
         }
         unsettled += surplus() - surplusBefore;
@@ -320,7 +328,7 @@ public final class Permits implements BulkheadState {
     @GuardedBy("this")
     private List<Grant> assignFreePermits() {
         List<Grant> grants = new ArrayList<>(1);
-        Iterator<Waiter> first = queue.iterator();
+        Iterator<Waiter> waiters = queue.iterator();
         while (unsettled != 0) {
             int cell = stripes.take();
             if (cell == StripedPermits.NONE) {
@@ -329,8 +337,8 @@ public final class Permits implements BulkheadState {
             if (surplus() > 0) {
                 issued--;
             } else {
-                grants.add(new Grant(first.next(), cell));
-                first.remove();
+                grants.add(new Grant(waiters.next(), cell));
+                waiters.remove();
             }
             unsettled--;
         }

@@ -135,7 +135,11 @@ final class TimeoutLimit {
         if (!limiting) {
             // Only a timeout that suggests a queue counts: others are running, and no later attempt was answered.
             boolean suggestsQueue = running > 1 && latestAnsweredStart - start < 0;
-            if (!suggestsQueue || ++consecutive < CONSECUTIVE) {
+            if (!suggestsQueue) {
+                return;
+            }
+            consecutive++;
+            if (consecutive < CONSECUTIVE) {
                 return;
             }
             impose(now, running);

@@ -109,7 +109,7 @@ public final class Breaker implements Viewed {
 
     /** Admits a call and returns its ticket, or returns {@link #REJECTED}. */
     long enter(Clock clock) {
-        // Most states treat all calls alike. The others have UNDECIDED in place of a ticket.
+        // Most states give all calls one ticket, or reject all. UNDECIDED means that each call needs a decision.
         long ticket = phase.sharedTicket;
         return ticket == CircuitState.UNDECIDED ? decideAdmission(clock) : ticket;
     }
@@ -185,7 +185,10 @@ public final class Breaker implements Viewed {
 
     // ---- queries and notes for judging an outcome
 
-    /** Returns whether the window is clean, so that a successful call may skip {@link #ended}. */
+    /**
+     * Returns whether the breaker is <i>quiet</i>: closed, with a clean window, and not timing calls. A successful call
+     * may then skip {@link #ended}.
+     */
     boolean isQuiet() {
         return phase.isClean();
     }
@@ -220,7 +223,10 @@ public final class Breaker implements Viewed {
         return known;
     }
 
-    /** Reports how many other attempts are running, for {@link EarlyFailures}. Call it before {@link #ended}. */
+    /**
+     * Reports how many other attempts are running. {@link EarlyFailures} then keeps the breaker closed while their
+     * outcomes may still outweigh the failures. Call it before {@link #ended}.
+     */
     void stillRunning(int attempts) {
         EarlyFailures known = earlyFailures;
         if (known == null) {
@@ -281,9 +287,11 @@ public final class Breaker implements Viewed {
      */
     private boolean confirmFailures(Closed closed, boolean failed, boolean ratioReached, long now) {
         EarlyFailures known = earlyFailures;
-        return known == null
-                ? ratioReached
-                : known.opens(failed, ratioReached, PackedCounts.marked(closed.failures(now)));
+        if (known == null) {
+            return ratioReached;
+        }
+        int failuresInWindow = PackedCounts.marked(closed.failures(now));
+        return known.opens(failed, ratioReached, failuresInWindow);
     }
 
     /** Records the outcome of a trial that is still running, and reopens, closes or stays half-open. */
@@ -352,10 +360,15 @@ public final class Breaker implements Viewed {
     }
 
     /**
-     * Ends an outer call, other than a trial, whose inner calls were counted in its place. The call may still count as
-     * slow. Its success counts only until the window has its minimum of calls, so that it cannot outweigh the failures
-     * that it hides. Its failure extends the {@link FailureSeries}, which opens the breaker once it would fill the
-     * window.
+     * Ends an outer call, other than a trial, whose inner calls were counted in its place.
+     *
+     * <ul>
+     *   <li>The call may still count as slow.
+     *   <li>Its success counts only until the window has its minimum of calls, so that it cannot outweigh the inner
+     *       failures that it has handled.
+     *   <li>Its failure is not added to the window, but to the {@link FailureSeries} of consecutive outer failures.
+     *       That opens the breaker once it would fill the window.
+     * </ul>
      *
      * @param isSurelyOutermost false if the call may be one of many levels that pass on a single failure
      */

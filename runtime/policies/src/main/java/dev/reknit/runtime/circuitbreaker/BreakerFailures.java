@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which outcomes of one method its breaker counts as failures, and which it does not count. Immutable. */
 final class BreakerFailures {
-    private final FailureMatcher lists;
+    /**
+     * Matches {@code failOn} and {@code skipOn}. The other fields come from options, and are false or null without
+     * them.
+     */
+    private final FailureMatcher matcher;
+
     private final boolean ignoresSkipped;
     private final boolean countsRejections;
     private final @Nullable Predicate<Object> failureTest;
@@ -22,7 +27,7 @@ final class BreakerFailures {
 
     @SuppressWarnings("unchecked") // The names of the options determine their types.
     BreakerFailures(CircuitBreaker breaker, Guarded method, Map<String, Object> options) {
-        lists = new FailureMatcher(breaker.failOn(), breaker.skipOn());
+        matcher = new FailureMatcher(breaker.failOn(), breaker.skipOn());
         ignoresSkipped = Boolean.TRUE.equals(options.get(PolicyOptions.IGNORE_SKIPPED));
         countsRejections = Boolean.TRUE.equals(options.get(PolicyOptions.COUNT_REJECTIONS));
         failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
@@ -39,7 +44,7 @@ final class BreakerFailures {
         if (failure == null) {
             return run.verdict().failure() || isFailedResult(run.value());
         }
-        return run.classification().matches(lists, failure)
+        return run.classification().matches(matcher, failure)
                 && (failureTest == null || run.classification().matches(failureTest, failure))
                 && run.verdict().failure();
     }
@@ -58,13 +63,16 @@ final class BreakerFailures {
      */
     boolean isNeutral(Run run) {
         Throwable failure = run.failure();
-        return failure != null
-                && !run.method().isIntercepted()
-                && (isIgnored(run, failure) || (run.wasNotStarted() && !isCounted(failure)) || isLocal(run, failure));
+        if (failure == null || run.method().isIntercepted()) {
+            return false;
+        }
+        return isIgnored(run, failure)
+                || (run.wasNotStarted() && !countsWithoutCallee(failure))
+                || isLocal(run, failure);
     }
 
     private boolean isIgnored(Run run, Throwable failure) {
-        return (ignoresSkipped && run.classification().excludes(lists, failure))
+        return (ignoresSkipped && run.classification().excludes(matcher, failure))
                 || (ignoreTest != null && run.classification().matches(ignoreTest, failure));
     }
 
@@ -74,18 +82,22 @@ final class BreakerFailures {
      */
     private boolean isLocal(Run run, Throwable failure) {
         if (!FailureMatcher.isCausedByPolicy(failure)) {
-            return run.classification().isNeutral(run.self(), null, failure);
+            return run.classification().isNeutral(run.self(), /* result= */ null, failure);
         }
         if (failure instanceof AllInstancesFailedException all) {
             return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
         }
-        return !FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)
-                && (FailureMatcher.hasCause(failure, each -> FailureMatcher.isRejection(each) && !isCounted(each))
-                        || run.classification().isNeutral(run.self(), null, failure));
+        // The chain of causes shows at most one instance of a wrapped pool failure, which says nothing about the
+        // others.
+        if (FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)) {
+            return false;
+        }
+        return FailureMatcher.hasCause(failure, each -> FailureMatcher.isRejection(each) && !countsWithoutCallee(each))
+                || run.classification().isNeutral(run.self(), /* result= */ null, failure);
     }
 
     /** Returns whether a failure counts although its attempt has not reached the callee. */
-    private boolean isCounted(Throwable failure) {
-        return lists.lists(failure.getClass()) || (countsRejections && FailureMatcher.isRejection(failure));
+    private boolean countsWithoutCallee(Throwable failure) {
+        return matcher.lists(failure.getClass()) || (countsRejections && FailureMatcher.isRejection(failure));
     }
 }

@@ -13,7 +13,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class InFlightCalls {
     static final int PARTS = 16;
 
+    /**
+     * The parts of the threshold, plus two for the partial parts at either end, so that a counter is reused only when
+     * all its calls are slow.
+     */
     private static final int RING_SIZE = PARTS + 2;
+
     private static final int COUNT_BITS = 24;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
@@ -23,8 +28,8 @@ final class InFlightCalls {
      */
     private final AtomicLongArray counters = new AtomicLongArray(RING_SIZE);
 
-    /** The calls whose counter was reused. */
-    private final AtomicLong slow = new AtomicLong();
+    /** The number of running calls whose counter was reused. They are all slow. */
+    private final AtomicLong displaced = new AtomicLong();
 
     private final long slowSteps;
     private final long partSteps;
@@ -36,7 +41,7 @@ final class InFlightCalls {
      */
     InFlightCalls(long slowSteps) {
         this.slowSteps = slowSteps;
-        this.partSteps = Math.max(1, -Math.floorDiv(-slowSteps, PARTS));
+        this.partSteps = Math.max(1, -Math.floorDiv(-slowSteps, PARTS)); // Rounds up.
         for (int i = 0; i < RING_SIZE; i++) {
             counters.setPlain(i, packed(i, 0));
         }
@@ -55,12 +60,12 @@ final class InFlightCalls {
             long partsAhead = partsAhead(part, found);
             if (partsAhead < 0) {
                 // This thread was delayed for so long that the counter has been reused.
-                slow.getAndIncrement();
+                displaced.getAndIncrement();
                 return;
             }
             if (counters.compareAndSet(at, found, partsAhead == 0 ? found + 1 : packed(part, 1))) {
                 if (partsAhead > 0) {
-                    slow.getAndAdd(found & COUNT_MASK);
+                    displaced.getAndAdd(found & COUNT_MASK);
                 }
                 return;
             }
@@ -74,7 +79,7 @@ final class InFlightCalls {
         while (true) {
             long found = counters.get(at);
             if (partsAhead(part, found) != 0) {
-                slow.getAndDecrement();
+                displaced.getAndDecrement();
                 return;
             }
             if (counters.compareAndSet(at, found, found - 1)) {
@@ -85,7 +90,7 @@ final class InFlightCalls {
 
     /** Returns how many running calls have exceeded the threshold. */
     int slow(long step) {
-        long sum = slow.get();
+        long sum = displaced.get();
         for (int i = 0; i < RING_SIZE; i++) {
             long found = counters.get(i);
             long count = found & COUNT_MASK;

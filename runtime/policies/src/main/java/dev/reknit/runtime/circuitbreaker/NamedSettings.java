@@ -19,16 +19,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Warns if the methods of a named breaker have different settings. A change of the configuration reaches them one by
  * one, so they are compared when it has reached them all. Thread-safe.
+ *
+ * <p>When the configuration changes, {@link #replanning} names the methods whose plans are rebuilt. Each that still has
+ * this breaker confirms that by {@link Use#activate}, or by {@link #keeping} if its old plan stays. {@link #replanned}
+ * then forgets the others, and compares the rest. The predicates test the {@link PlanContext} of a method.
  */
 final class NamedSettings implements ReplanAware {
-    /** The methods that use the name, the latest last. Their plans keep them, so that their classes can be unloaded. */
+    /**
+     * The methods that use the name, the latest last. They are held weakly, so that their classes can be unloaded; each
+     * method's plan holds its own use strongly.
+     */
     @GuardedBy("this")
     private final Map<String, WeakReference<Use>> uses = new LinkedHashMap<>();
 
-    /** The methods whose plans are being rebuilt, and may then have no breaker of this name. */
+    /** The methods whose plans are being rebuilt, and that have not confirmed that they still use this name. */
     @GuardedBy("this")
-    private final Set<String> replaced = new HashSet<>();
+    private final Set<String> unconfirmed = new HashSet<>();
 
+    /** The settings of the method that was activated last, which the breaker now has. */
     @GuardedBy("this")
     private @Nullable BreakerSettings settings;
 
@@ -68,7 +76,7 @@ final class NamedSettings implements ReplanAware {
     private synchronized void add(Use use) {
         String method = use.context.bean().getName() + "/" + use.site().member();
         uses.remove(method);
-        replaced.remove(method);
+        unconfirmed.remove(method);
         uses.put(method, new WeakReference<>(use));
         changed |= settings != null && !settings.equals(use.methodSettings);
         settings = use.methodSettings;
@@ -77,12 +85,12 @@ final class NamedSettings implements ReplanAware {
     @Override
     public synchronized void replanning(Predicate<Object> concerned) {
         replans++;
-        replaced.addAll(methods(concerned));
+        unconfirmed.addAll(methods(concerned));
     }
 
     @Override
     public synchronized void keeping(Predicate<Object> kept) {
-        methods(kept).forEach(replaced::remove);
+        methods(kept).forEach(unconfirmed::remove);
     }
 
     private synchronized List<String> methods(Predicate<Object> plans) {
@@ -100,9 +108,10 @@ final class NamedSettings implements ReplanAware {
     @Override
     public void replanned() {
         synchronized (this) {
-            if (--replans == 0) {
-                uses.keySet().removeAll(replaced);
-                replaced.clear();
+            replans--;
+            if (replans == 0) {
+                uses.keySet().removeAll(unconfirmed);
+                unconfirmed.clear();
             }
         }
         report();

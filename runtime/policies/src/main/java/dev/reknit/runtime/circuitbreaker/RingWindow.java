@@ -57,14 +57,14 @@ final class RingWindow extends Window {
             writeLast(word);
             // This read is valid if the word is unchanged; otherwise the compare-and-set fails.
             int displaced = (word & FULL) == 0 ? 0 : ring.get(index(word)) & 1;
-            long next = next(word, marked(word) - displaced + (marked ? 1 : 0), marked);
+            long next = next(word, markedCount(word) - displaced + (marked ? 1 : 0), marked);
             if (replace(word, next)) {
-                return PackedCounts.of(held(next), marked(next));
+                return PackedCounts.of(held(next), markedCount(next));
             }
         }
     }
 
-    private long next(long word, int marked, boolean last) {
+    private long next(long word, int markedCount, boolean lastIsMarked) {
         int index = index(word) + 1;
         int lap = lap(word);
         long full = word & FULL;
@@ -73,12 +73,12 @@ final class RingWindow extends Window {
             lap++;
             full = FULL;
         }
-        return (full == 0 || marked > 0 ? NOT_CLEAN : 0)
+        return (full == 0 || markedCount > 0 ? NOT_CLEAN : 0)
                 | (long) (lap & LAP_MASK) << LAP_SHIFT
                 | (long) index << INDEX_SHIFT
-                | (long) marked << MARKED_SHIFT
+                | (long) markedCount << MARKED_SHIFT
                 | full
-                | (last ? LAST : 0);
+                | (lastIsMarked ? LAST : 0);
     }
 
     /** Copies the latest outcome into the ring, unless another thread has done so. */
@@ -87,7 +87,8 @@ final class RingWindow extends Window {
         int at = index == 0 ? size - 1 : index - 1;
         int lap = index == 0 ? (lap(word) - 1) & LAP_MASK : lap(word);
         int found = ring.get(at);
-        if ((found >>> 1) == ((lap - 1) & LAP_MASK)) {
+        boolean isOfPreviousLap = (found >>> 1) == ((lap - 1) & LAP_MASK);
+        if (isOfPreviousLap) {
             ring.compareAndSet(at, found, lap << 1 | (int) (word & LAST));
         }
     }
@@ -100,25 +101,26 @@ final class RingWindow extends Window {
     long tally(int more, long now) {
         long word = word();
         if (more == 0) {
-            return PackedCounts.of(held(word), marked(word));
+            return PackedCounts.of(held(word), markedCount(word));
         }
         writeLast(word);
         int added = Math.min(more, size);
         int total = Math.min(held(word) + added, size);
-        int marked = added;
+        int markedCount = added;
         int at = index(word);
         for (int left = total - added; left > 0; left--) {
             at = at == 0 ? size - 1 : at - 1;
-            marked += ring.get(at) & 1;
+            markedCount += ring.get(at) & 1;
         }
-        return PackedCounts.of(total, marked);
+        return PackedCounts.of(total, markedCount);
     }
 
+    /** Returns the number of outcomes in the window. */
     private int held(long word) {
         return (word & FULL) == 0 ? index(word) : size;
     }
 
-    private static int marked(long word) {
+    private static int markedCount(long word) {
         return (int) ((word & MARKED_MASK) >>> MARKED_SHIFT);
     }
 

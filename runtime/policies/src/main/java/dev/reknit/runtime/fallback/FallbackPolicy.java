@@ -24,7 +24,7 @@ final class FallbackPolicy implements Policy {
     private final Fallbacks fallbacks;
 
     /** The cache of results; null unless {@code lastKnownGood} is set. */
-    private final @Nullable LastKnownGood known;
+    private final @Nullable LastKnownGood cache;
 
     private final long maxAgeNanos;
     private final long maxWeight;
@@ -36,10 +36,10 @@ final class FallbackPolicy implements Policy {
         fallbacks = Fallbacks.of(fallback, method);
         maxAgeNanos = Nanos.of(fallback.maxAge(), fallback.maxAgeUnit());
         maxWeight = fallback.maxWeight();
-        known = fallback.lastKnownGood() ? known(context) : null;
+        cache = fallback.lastKnownGood() ? createCache(context) : null;
     }
 
-    private LastKnownGood known(PlanContext context) {
+    private LastKnownGood createCache(PlanContext context) {
         if (context.method().method().getReturnType() == void.class) {
             throw new IllegalArgumentException(
                     "Fallback.lastKnownGood = true on " + context.method().site()
@@ -64,13 +64,13 @@ final class FallbackPolicy implements Policy {
 
     @Override
     public @Nullable Admission admission() {
-        return known == null ? null : Admission.ASK_LAYER;
+        return cache == null ? null : Admission.ASK_LAYER;
     }
 
     @Override
     public void activate() {
-        if (known != null) {
-            known.adopt(maxAgeNanos, maxWeight);
+        if (cache != null) {
+            cache.adopt(maxAgeNanos, maxWeight);
         }
     }
 
@@ -80,17 +80,19 @@ final class FallbackPolicy implements Policy {
     }
 
     /**
-     * Handles the outcome of the call, and restores the interrupt flag only afterwards, so that the fallback can block.
+     * Handles the outcome of the call. If the fallback replaces a failure that reports an interrupt, the caller would
+     * not learn of the interrupt, so the flag is set again. That happens only afterwards, so that the fallback can
+     * block.
      */
     private long afterKeepingInterrupt(Run run) throws Throwable {
         Throwable failure = run.failure();
-        boolean passedOn = false;
+        boolean failureIsPassedOn = false;
         try {
             long decision = after(run);
-            passedOn = run.failure() == failure;
+            failureIsPassedOn = run.failure() == failure;
             return decision;
         } finally {
-            if (!passedOn && !run.method().asynchronous() && Interrupts.isReportedBy(failure)) {
+            if (!failureIsPassedOn && !run.method().asynchronous() && Interrupts.isReportedBy(failure)) {
                 Thread.currentThread().interrupt();
             }
         }
@@ -103,8 +105,8 @@ final class FallbackPolicy implements Policy {
         }
         Throwable failure = run.failure();
         if (run.verdict().isAnswer()) {
-            if (failure == null && known != null && !ReadOnce.isReadOnce(run.value())) {
-                known.remember(run);
+            if (failure == null && cache != null && !ReadOnce.isReadOnce(run.value())) {
+                cache.remember(run);
             }
             return Layer.PASS;
         }
@@ -116,8 +118,9 @@ final class FallbackPolicy implements Policy {
             return Layer.PASS;
         }
         run.trackResultsOf(failure);
-        if (answerFromCache(run, failure)) {
-            return Layer.PASS;
+        boolean answered = answerFromCache(run, failure);
+        if (answered) {
+            return Layer.PASS; // A cached value is complete, so there is nothing to await.
         }
         for (Throwable each : run.classification().candidates(failure)) {
             Fallbacks.Answer answer = fallbacks.forFailure(each);
@@ -130,12 +133,12 @@ final class FallbackPolicy implements Policy {
 
     /** Completes the call with its last known good result. Returns false if there is none. */
     private boolean answerFromCache(Run run, Throwable failure) {
-        LastKnownGood.Result last = known == null ? null : known.recall(run);
-        if (known == null || last == null) {
+        LastKnownGood.Result last = cache == null ? null : cache.recall(run);
+        if (cache == null || last == null) {
             return false;
         }
         if (run.wants(FallbackUsed.class)) {
-            String name = "last known good, " + known.ageMillis(last) + "ms old";
+            String name = "last known good, " + cache.ageMillis(last) + "ms old";
             run.publish(new FallbackUsed(run.method().site(), name, failure));
         }
         run.fallback();

@@ -18,18 +18,29 @@ import org.jspecify.annotations.Nullable;
  * Chooses the lock store if none is configured. It prefers the database or cluster behind a store of durable objects,
  * so that instances that share that store also share their locks. Otherwise it uses a folder that is not subject to the
  * cleanup of temporary files.
+ *
+ * <p>In both cases, each lock is also taken in the temporary folder. Earlier versions lock only there, and it is the
+ * only place that all of a user's processes on a machine share, whichever store they have chosen.
  */
 final class DefaultLocation {
     /** Orders store names deterministically, because every instance must choose the same store. */
     private static final Comparator<String> DEFAULT_FIRST =
             Comparator.comparing((String name) -> !name.equals("default")).thenComparing(Comparator.naturalOrder());
 
+    /** Stands for the name of an object store if the locks are in a local folder. */
+    private static final String THIS_MACHINE = "";
+
     private final Environment environment;
+
+    /**
+     * The object stores that the application has bound, by name. The function opens a lock store on that store's
+     * server, given the settings; it is empty for a local store.
+     */
     private final Map<String, Optional<Function<Map<String, String>, LeaseStore>>> bound = new ConcurrentHashMap<>();
 
     /**
-     * The name of the object store whose server holds the locks. Empty if the locks follow no store; null if the locks
-     * are not at the default location.
+     * The name of the object store whose server holds the locks, or {@link #THIS_MACHINE}; null while no lock store
+     * from {@link #open} is in use.
      */
     private volatile @Nullable String followed;
 
@@ -43,7 +54,11 @@ final class DefaultLocation {
     void storeBound(String name, @Nullable Function<Map<String, String>, LeaseStore> locks) {
         bound.put(name, Optional.ofNullable(locks));
         String current = followed;
-        if (locks != null && current != null && (current.isEmpty() || DEFAULT_FIRST.compare(name, current) <= 0)) {
+        if (locks == null || current == null) {
+            return;
+        }
+        boolean takesPrecedence = current.equals(THIS_MACHINE) || DEFAULT_FIRST.compare(name, current) <= 0;
+        if (takesPrecedence) {
             outdated = true;
         }
     }
@@ -53,14 +68,16 @@ final class DefaultLocation {
         return outdated;
     }
 
+    /** Forgets the choice, because the registry has closed or replaced the lock store. */
     void closed() {
         followed = null;
         outdated = false;
     }
 
+    /** Opens the lock store of the first bound or configured object store that has one, or else a local folder. */
     LeaseStore open(
             Map<String, LeaseStoreProvider> providers, Map<String, String> settings, @Nullable ClassLoader loader) {
-        followed = "";
+        followed = THIS_MACHINE;
         Map<String, String> types = environment.configuration().storeTypes(loader);
         Set<String> names = new TreeSet<>(DEFAULT_FIRST);
         names.addAll(types.keySet());
@@ -68,9 +85,12 @@ final class DefaultLocation {
         for (String name : names) {
             LeaseStoreProvider provider = providers.get(types.getOrDefault(name, ""));
             Optional<Function<Map<String, String>, LeaseStore>> boundOpener = bound.get(name);
-            LeaseStore shared = boundOpener != null
-                    ? boundOpener.map(each -> each.apply(settings)).orElse(null)
-                    : provider == null ? null : provider.openWithStore(name, settings, loader);
+            LeaseStore shared = null;
+            if (boundOpener != null) {
+                shared = boundOpener.map(each -> each.apply(settings)).orElse(null);
+            } else if (provider != null) {
+                shared = provider.openWithStore(name, settings, loader);
+            }
             if (shared != null) {
                 followed = name;
                 return paired(shared);

@@ -69,14 +69,18 @@ public final class FolderLeaseStore implements LeaseStore {
 
     @Override
     public Duration length() {
-        return Duration.ZERO;
+        return Duration.ZERO; // A lease lasts as long as the process.
     }
 
     @Override
     public Answer take(String name) {
-        return take(name, 0);
+        return take(name, /* above= */ 0);
     }
 
+    /**
+     * Acquires a lease with a token that exceeds both {@code above} and the lock's last token, and is at least the
+     * current time in milliseconds.
+     */
     @Override
     public Answer take(String name, long above) {
         return take(
@@ -95,6 +99,7 @@ public final class FolderLeaseStore implements LeaseStore {
         try {
             createFolder();
             LockFile file = LockFile.open(path(name));
+            // The result is null if this process already has the file open, as it does while it holds the lock.
             if (file == null) {
                 return new Answer(NO_TOKEN, SELF);
             }
@@ -126,7 +131,7 @@ public final class FolderLeaseStore implements LeaseStore {
         }
         Answer answer = issuer.apply(before.token() != NO_TOKEN ? before.token() : floor());
         if (answer.token() != NO_TOKEN) {
-            file.write(new LockFile.Content(answer.token(), PID, 0), durably);
+            file.write(new LockFile.Content(answer.token(), PID, /* untilMillis= */ 0), durably);
         }
         return answer;
     }
@@ -165,7 +170,8 @@ public final class FolderLeaseStore implements LeaseStore {
         try {
             if (file != null) {
                 file.write(
-                        new LockFile.Content(token, PID, System.currentTimeMillis() + minHold.toMillis()),
+                        new LockFile.Content(
+                                token, PID, /* untilMillis= */ System.currentTimeMillis() + minHold.toMillis()),
                         /* durably= */ true);
             }
             return file != null;
@@ -182,7 +188,9 @@ public final class FolderLeaseStore implements LeaseStore {
                 // Clear the holder, but keep the token and the minimum hold time.
                 file.write(
                         new LockFile.Content(
-                                file.content().token(), 0, file.content().untilMillis()),
+                                file.content().token(),
+                                /* process= */ 0,
+                                file.content().untilMillis()),
                         /* durably= */ false);
             } catch (IOException e) {
                 throw unwritable(name, e);
@@ -191,9 +199,12 @@ public final class FolderLeaseStore implements LeaseStore {
         }
     }
 
-    /** Deletes the files of free locks that were last used before a time. */
+    /**
+     * Deletes the files of free locks that were last used before a time: all keyed ones, but the unkeyed ones only if
+     * there are more than {@link #KEPT_NAMES}.
+     */
     void deleteIdle(long beforeMillis) throws IOException {
-        List<Path> idle = new ArrayList<>();
+        List<Path> toDelete = new ArrayList<>();
         List<Path> idleUnkeyed = new ArrayList<>();
         long highest = 0;
         // The names of locks, unlike those of leaderships, start with "lock ", whose space is encoded as "+".
@@ -205,17 +216,17 @@ public final class FolderLeaseStore implements LeaseStore {
                     // Earlier versions use only unkeyed locks. They ignore the floor file and derive the next token
                     // from the clock, so an unkeyed lock is deleted only if its token is behind the clock.
                     if (keyed || token < beforeMillis) {
-                        (keyed ? idle : idleUnkeyed).add(each);
+                        (keyed ? toDelete : idleUnkeyed).add(each);
                         highest = Math.max(highest, token);
                     }
                 }
             }
         }
         if (idleUnkeyed.size() > KEPT_NAMES) {
-            idle.addAll(idleUnkeyed);
+            toDelete.addAll(idleUnkeyed);
         }
-        if (!idle.isEmpty()) {
-            raiseFloorAndDelete(highest, idle);
+        if (!toDelete.isEmpty()) {
+            raiseFloorAndDelete(highest, toDelete);
         }
     }
 
@@ -224,7 +235,7 @@ public final class FolderLeaseStore implements LeaseStore {
     }
 
     /** Raises the lower bound of future tokens, and deletes the free files, unless another sweep is running. */
-    private void raiseFloorAndDelete(long token, List<Path> idle) throws IOException {
+    private void raiseFloorAndDelete(long token, List<Path> toDelete) throws IOException {
         try (LockFile sweepLock = LockFile.open(folder.resolve(FLOOR + SUFFIX))) {
             if (sweepLock == null || !sweepLock.tryLock()) {
                 return;
@@ -237,7 +248,7 @@ public final class FolderLeaseStore implements LeaseStore {
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.SYNC);
             FileOperations.rename(next, folder.resolve(FLOOR));
-            for (Path each : idle) {
+            for (Path each : toDelete) {
                 LockFile.deleteIfFree(each, token);
             }
         }

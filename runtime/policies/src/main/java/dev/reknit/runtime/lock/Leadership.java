@@ -91,7 +91,7 @@ final class Leadership implements AutoCloseable {
                 known.resign();
             }
             LeaseStore.Answer answer =
-                    store.take(name, LeaseRegistry.of(environment).seen(name));
+                    store.take(name, LeaseRegistry.of(environment).highestSeenToken(name));
             return answer.token() == 0 ? null : begin(answer.token(), now + length, length == 0);
         } catch (IllegalArgumentException misconfigured) {
             throw misconfigured;

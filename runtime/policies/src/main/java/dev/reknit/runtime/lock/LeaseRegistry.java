@@ -45,7 +45,10 @@ public final class LeaseRegistry implements AutoCloseable {
 
     private final Map<String, Leadership> leaderships = new ConcurrentHashMap<>();
 
-    /** The highest tokens passed to {@link #goOnAbove}. */
+    /**
+     * The highest tokens passed to {@link #goOnAbove}, by {@link KeyedLockNames#tokenName}: all keyed locks share one
+     * entry.
+     */
     private final Map<String, Long> highestSeenTokens = new ConcurrentHashMap<>();
 
     private final Set<TransactionWatch> watches = new CopyOnWriteArraySet<>();
@@ -128,7 +131,7 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /** Returns the highest token that was passed to {@link #goOnAbove}; 0 if there is none. */
-    long seen(String lease) {
+    long highestSeenToken(String lease) {
         return highestSeenTokens.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
     }
 
@@ -161,8 +164,8 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Closes the default lock store if its location is outdated. Running calls still exclude later ones through their
-     * lock files in the temporary folder.
+     * Closes the default lock store if an object store that was bound since would lead to another choice. The next use
+     * opens the new one. Running calls still exclude later ones through their lock files in the temporary folder.
      */
     private void closeIfOutdated() {
         if (defaultLocation.isOutdated()) {

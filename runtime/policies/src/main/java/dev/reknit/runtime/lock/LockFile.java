@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open lock file. Its lines are the last token, the holder, and the end of a minimum hold time; the last two are
- * optional.
+ * An open lock file. Its lines are the last fencing token, which rises with each holder, the holder's process id, and
+ * the end of a minimum hold time; the last two are optional.
  *
  * <p>A process can open a file just before the file is deleted, and lock it afterwards. A deleted file therefore
  * contains a tombstone, which tells that process to open the path again. Earlier versions fail to parse the tombstone,
@@ -107,7 +107,11 @@ final class LockFile implements AutoCloseable {
         }
     }
 
-    /** Deletes a file if it is free, and its token does not exceed a limit. One process at a time may call this. */
+    /**
+     * Deletes a file if it is free. One process at a time may call this.
+     *
+     * @param maxToken the highest token that the caller has recorded elsewhere; a file with a higher one is kept
+     */
     static void deleteIfFree(Path path, long maxToken) throws IOException {
         synchronized (OPEN) {
             if (OperatingSystem.IS_WINDOWS) {
@@ -138,6 +142,7 @@ final class LockFile implements AutoCloseable {
                 Content content = peek(path);
                 if (content.mayBeDeleted(maxToken)) {
                     Files.delete(path);
+                    // The tombstone is written last here, so that a failed deletion leaves the content intact.
                     channel.write(StandardCharsets.ISO_8859_1.encode(TOMBSTONE + UUID.randomUUID() + "\n"));
                 }
             }
@@ -146,7 +151,10 @@ final class LockFile implements AutoCloseable {
         }
     }
 
-    /** Locks the file unless another process holds it, and reads its {@link #content} in either case. */
+    /**
+     * Locks the file, reads its {@link #content}, and returns whether it got the lock. Tries again, a limited number of
+     * times, if the file was deleted meanwhile, or is locked but names no holder.
+     */
     boolean tryLock() throws IOException {
         String previousTombstone = "";
         for (int i = 0; i < TRIES; i++) {

@@ -209,7 +209,9 @@ final class NamedLock {
         try {
             askedNanos = environment.clock().nanoTime();
             answer = store.take(
-                    name, LeaseRegistry.of(environment).seen(name), Duration.ofNanos(first.remainingNanos()));
+                    name,
+                    LeaseRegistry.of(environment).highestSeenToken(name),
+                    Duration.ofNanos(first.remainingNanos()));
         } catch (IllegalArgumentException misconfigured) {
             first.completeExceptionally(first.wrapMisconfiguration.apply(misconfigured));
             scheduleNext();

@@ -67,13 +67,13 @@ final class FixedLimit implements Limit {
     }
 
     @Override
-    public void adopt(RateLimitSettings now, Clock clock) {
-        settings = now;
+    public void adopt(RateLimitSettings changed, Clock clock) {
+        settings = changed;
         Window window;
         Window resized;
         do {
             window = current;
-            resized = window.resized(now);
+            resized = window.resized(changed);
         } while (!CURRENT.compareAndSet(this, window, resized));
     }
 
@@ -93,7 +93,10 @@ final class FixedLimit implements Limit {
         return window.acceptedBefore + window.taken();
     }
 
-    /** A window. Once exhausted, it never gets more permits. */
+    /**
+     * One window, or the rest of one: a change of the settings or of the clock replaces the object within a window.
+     * Once exhausted, an object never gets more permits.
+     */
     private static final class Window {
         /**
          * Marks a sealed window. The value is so negative that the decrements made by rejected calls can neither reach
@@ -124,17 +127,20 @@ final class FixedLimit implements Limit {
         /** The permits of this window that were used up before this copy of it was created. */
         private final int takenBefore;
 
-        /** The permits that this object can grant in all, including those that it has granted. */
-        private final int given;
+        /** The permits that this object had at first, including those of the call that created it. */
+        private final int quota;
 
+        /**
+         * The rest of the quota. Racing calls may take it slightly below 0; {@link #resized} sets it to {@code SEALED}.
+         */
         private volatile int left;
 
-        Window(long begin, long nanos, long acceptedBefore, int takenBefore, int given, int left) {
+        Window(long begin, long nanos, long acceptedBefore, int takenBefore, int quota, int left) {
             this.begin = begin;
             this.nanos = nanos;
             this.acceptedBefore = acceptedBefore;
             this.takenBefore = takenBefore;
-            this.given = given;
+            this.quota = quota;
             this.left = left;
         }
 
@@ -161,11 +167,12 @@ final class FixedLimit implements Limit {
         }
 
         boolean isSealed() {
+            // Racing calls may still decrement the marker, so any value near it counts.
             return left < SEALED / 2;
         }
 
         int taken() {
-            return given - Math.max(0, left);
+            return quota - Math.max(0, left);
         }
 
         /** Returns the next window, with the permits of one call taken. */
@@ -174,14 +181,17 @@ final class FixedLimit implements Limit {
                     now,
                     settings.windowNanos(),
                     acceptedBefore + taken(),
-                    0,
-                    settings.value(),
-                    Math.max(0, settings.value() - permits));
+                    /* takenBefore= */ 0,
+                    /* quota= */ settings.value(),
+                    /* left= */ Math.max(0, settings.value() - permits));
         }
 
-        /** Returns an exhausted copy with another start. */
+        /**
+         * Returns a copy with another start, in which the whole quota counts as used up, even if a few permits were
+         * left.
+         */
         Window movedTo(long now) {
-            return new Window(now, nanos, acceptedBefore + taken(), takenBefore + given, 0, 0);
+            return new Window(now, nanos, acceptedBefore + taken(), takenBefore + quota, /* quota= */ 0, /* left= */ 0);
         }
 
         /** Seals this window, and returns a copy with other settings. */
@@ -191,10 +201,16 @@ final class FixedLimit implements Limit {
                 // its compare-and-set and retries.
                 return placeholder(begin);
             }
-            int taken = given - Math.max(0, (int) LEFT.getAndSet(this, SEALED));
+            int taken = quota - Math.max(0, (int) LEFT.getAndSet(this, SEALED));
             int takenOfAll = takenBefore + taken;
             int more = Math.max(0, settings.value() - takenOfAll);
-            return new Window(begin, settings.windowNanos(), acceptedBefore + taken, takenOfAll, more, more);
+            return new Window(
+                    begin,
+                    settings.windowNanos(),
+                    acceptedBefore + taken,
+                    takenOfAll,
+                    /* quota= */ more,
+                    /* left= */ more);
         }
     }
 }

@@ -18,7 +18,7 @@ final class LatestRejection {
     }
 
     /** Returns true, at most once, if the latest rejection has caused a failure. */
-    boolean isFirstFoundIn(Throwable failure) {
+    boolean markIfFoundIn(Throwable failure) {
         WeakReference<Throwable> rejection = latest;
         return rejection != null && FailureMatcher.hasCause(failure, rejection::refersTo) && !found.getAndSet(true);
     }

@@ -27,10 +27,12 @@ final class PermitQueue {
 
     private volatile boolean empty = true;
     private Cancellable timer = () -> {};
+
+    /** The time at which the first waiting call may get its permits, and for which the timer is set. */
     private long nextPermitNanos;
 
     /** A lower bound for the deadlines of all waiting calls. */
-    private long earliestNanos;
+    private long earliestDeadline;
 
     private record Waiting(int permits, long deadline) {}
 
@@ -53,25 +55,17 @@ final class PermitQueue {
      */
     void add(CompletableFuture<Long> request, int permits, long maxWaitNanos) {
         long now = clock.nanoTime();
-        // Behind other requests, the wait is an estimate: until the next permit, plus the time for the backlog. It is
-        // at least 1, because 0 means TAKEN.
-        long wait = empty
-                ? limiter.poll(permits)
-                : Math.max(
-                        1,
-                        nextPermitNanos
-                                - now
-                                + limiter.settings().backlogNanos(waiting.size(), needed - nextPermits() + permits));
+        long wait = empty ? limiter.poll(permits) : estimateWait(permits, now);
         if (wait == Limit.TAKEN || wait > maxWaitNanos) {
             if (wait != Limit.TAKEN) {
-                limiter.count(/* admitted= */ false);
+                limiter.count(/* accepted= */ false);
             }
             request.complete(wait);
             return;
         }
         long deadline = now + maxWaitNanos;
-        if (empty || deadline - earliestNanos < 0) {
-            earliestNanos = deadline;
+        if (empty || deadline - earliestDeadline < 0) {
+            earliestDeadline = deadline;
         }
         if (empty) {
             wakeAfter(wait, now);
@@ -90,10 +84,10 @@ final class PermitQueue {
         synchronized (limiter) {
             while (!empty) {
                 long now = clock.nanoTime();
-                long wait = limiter.poll(nextPermits());
+                long wait = limiter.poll(permitsOfFirst());
                 if (wait != Limit.TAKEN) {
                     wakeAfter(wait, now);
-                    if (earliestNanos - nextPermitNanos < 0) {
+                    if (earliestDeadline - nextPermitNanos < 0) {
                         expire(wait);
                     }
                     return;
@@ -103,7 +97,17 @@ final class PermitQueue {
         }
     }
 
-    private int nextPermits() {
+    /** Estimates the wait of a request behind the queued ones. It is at least 1, because 0 means {@code TAKEN}. */
+    private long estimateWait(int permits, long now) {
+        long untilFirstIsServed = nextPermitNanos - now;
+        return Math.max(
+                1,
+                untilFirstIsServed
+                        + limiter.settings().backlogNanos(waiting.size(), needed - permitsOfFirst() + permits));
+    }
+
+    /** Returns the permits that the first waiting call needs. */
+    private int permitsOfFirst() {
         return waiting.values().iterator().next().permits();
     }
 
@@ -112,18 +116,19 @@ final class PermitQueue {
         timer = Daemons.reschedule(timer, scheduler, wait, this::drain);
     }
 
+    /** Rejects the calls whose deadline comes before the next permit, and recomputes {@link #earliestDeadline}. */
     private void expire(long wait) {
         long earliest = nextPermitNanos + RateLimitNumbers.LONGEST_NANOS;
         for (var each : new LinkedHashMap<>(waiting).entrySet()) {
             long deadline = each.getValue().deadline();
             if (deadline - nextPermitNanos < 0) {
-                limiter.count(/* admitted= */ false);
+                limiter.count(/* accepted= */ false);
                 finish(each.getKey(), wait);
             } else if (deadline - earliest < 0) {
                 earliest = deadline;
             }
         }
-        earliestNanos = earliest;
+        earliestDeadline = earliest;
     }
 
     /** Completes a request in a separate task, because completing it runs the body of an asynchronous method. */

@@ -14,13 +14,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Gets a permit for each attempt of one call, and waits for it on the caller's thread or as a stage. */
+/**
+ * Gets a permit for each attempt of one call, and waits for it on the caller's thread or as a stage.
+ *
+ * <p>A <i>request</i> is a future that completes with {@link Limit#TAKEN}, which is 0, or with the positive delay of a
+ * rejection. A local limiter supplies it directly, and counts it. For a shared limit, the back end first answers with a
+ * <i>reservation</i>, which this class counts and converts to a request.
+ */
 final class RateLimitLayer implements Layer {
     private final RateLimitPolicy policy;
     private final Run run;
 
     /** Completed when the attempt stops waiting, which cancels its request. */
-    private CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+    private CompletableFuture<Boolean> abandonSignal = new CompletableFuture<>();
 
     RateLimitLayer(RateLimitPolicy policy, Run run) {
         this.policy = policy;
@@ -34,14 +40,14 @@ final class RateLimitLayer implements Layer {
             return staged(waitLimit);
         }
         try {
-            policy.conclude(await(
+            policy.admitOrReject(await(
                     policy.isShared()
-                            ? permit(policy.reserve(run, waitLimit).get(), waitLimit)
+                            ? toRequest(policy.reserve(run, waitLimit).get(), waitLimit)
                             : policy.request(run, waitLimit)));
             return null;
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            policy.state().count(false);
+            policy.state().count(/* accepted= */ false);
             throw policy.rejection(
                     "the thread was interrupted while it waited for a permit",
                     policy.state().settings().permitNanos(),
@@ -51,29 +57,33 @@ final class RateLimitLayer implements Layer {
 
     /** Requests a permit without blocking. Returns the stage to wait for; null if the permit was granted at once. */
     private @Nullable CompletionStage<?> staged(long waitLimit) {
-        CompletableFuture<Boolean> signal = abandoned;
+        CompletableFuture<Boolean> signal = abandonSignal;
         if (policy.isShared()) {
             // Continue on the scheduler, because the method body must not run on one of the rate limit store's few
             // threads.
             Executor onScheduler = task -> run.environment().scheduler().schedule(0, task);
             return policy.reserve(run, waitLimit)
-                    .thenComposeAsync(answer -> admission(permit(answer, waitLimit), signal), onScheduler);
+                    .thenComposeAsync(answer -> whenAdmitted(toRequest(answer, waitLimit), signal), onScheduler);
         }
         CompletableFuture<Long> request = policy.request(run, waitLimit);
         if (!request.isDone()) {
-            return admission(request, signal);
+            return whenAdmitted(request, signal);
         }
-        policy.conclude(request.join());
+        policy.admitOrReject(request.join());
         return null;
     }
 
-    private CompletableFuture<Void> admission(CompletableFuture<Long> request, CompletableFuture<Boolean> signal) {
+    /** Returns a stage that completes with the permit, or fails with the rejection. The signal cancels the request. */
+    private CompletableFuture<Void> whenAdmitted(CompletableFuture<Long> request, CompletableFuture<Boolean> signal) {
         var unused = signal.thenRun(() -> request.cancel(false));
-        return request.thenAccept(policy::conclude);
+        return request.thenAccept(policy::admitOrReject);
     }
 
-    /** Turns the answer of the back end into the outcome of a request. */
-    private CompletableFuture<Long> permit(Optional<RateLimitStore.Reservation> answer, long waitLimit) {
+    /**
+     * Converts the answer of the back end, which is empty during an outage. A granted permit may be due only after a
+     * delay.
+     */
+    private CompletableFuture<Long> toRequest(Optional<RateLimitStore.Reservation> answer, long waitLimit) {
         if (answer.isEmpty()) {
             return duringOutage(waitLimit);
         }
@@ -81,14 +91,13 @@ final class RateLimitLayer implements Layer {
         boolean granted = answer.get().granted();
         policy.state().count(granted);
         if (!granted || delay <= 0) {
-            // A request completes with TAKEN, which is 0, or with the delay of a rejection, which must be positive.
             return CompletableFuture.completedFuture(granted ? Limit.TAKEN : Math.max(1, delay));
         }
         CompletableFuture<Long> due = new CompletableFuture<>();
         Cancellable timer = run.environment().scheduler().schedule(delay, () -> due.complete(Limit.TAKEN));
         var unused = due.exceptionally(cancelled -> {
             timer.cancel();
-            return delay;
+            return delay; // Nobody reads this value.
         });
         return due;
     }
@@ -130,8 +139,8 @@ final class RateLimitLayer implements Layer {
 
     @Override
     public @Nullable Runnable abandoned() {
-        abandoned.complete(true);
-        abandoned = new CompletableFuture<>();
+        abandonSignal.complete(true);
+        abandonSignal = new CompletableFuture<>();
         return null;
     }
 }

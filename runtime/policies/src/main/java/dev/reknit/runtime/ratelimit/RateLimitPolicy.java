@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that gets a local permit at once passes only its {@link #admission}. Calls that wait, or ask a back end, go
  * through {@link RateLimitLayer}. The limiter of an idle key may be <i>retired</i> at any moment; a call that finds it
  * so looks the key up again, and gets its replacement.
+ *
+ * <p>The <i>outcome</i> of a request is {@link Limit#TAKEN}, or else the nanoseconds after which to try again.
+ * Decisions are counted twice: in {@code meters} for this method, and in {@code state} for the limit, which methods may
+ * share. A local limiter counts its own decisions in the state; only the others need {@link RateLimitState#count}.
  */
 final class RateLimitPolicy implements Policy {
     private final RateLimitSettings settings;
@@ -183,8 +187,9 @@ final class RateLimitPolicy implements Policy {
     /** Reports a rejected inner call, and pauses the limit if the outcome of an attempt asks for a delay. */
     void ended(Run run) {
         Throwable failure = run.failure();
-        // The attempt has failed because this same limit rejected a call within it. That is reported only once.
-        if (failure != null && latestRejection.isFirstFoundIn(failure)) {
+        // Report, only once, an attempt that has failed because this same limit rejected a call within it.
+        boolean isFirstNestedRejection = failure != null && latestRejection.markIfFoundIn(failure);
+        if (isFirstNestedRejection) {
             run.publish(RuntimeCode.RATE_LIMIT_NESTED.with(site));
         }
         // Do not pause for a rejection by another local rate limit, because the callee did not request that delay.
@@ -210,7 +215,7 @@ final class RateLimitPolicy implements Policy {
     }
 
     /** Counts an attempt that has its permit, or throws its rejection. */
-    void conclude(long outcome) {
+    void admitOrReject(long outcome) {
         rejectUnlessTaken(outcome);
         meters.asked(true);
     }
@@ -238,7 +243,7 @@ final class RateLimitPolicy implements Policy {
         }
         RateLimiter limiter = keys.of(scope.key(self, key), maxKeys);
         if (limiter == null) {
-            state.count(false);
+            state.count(/* accepted= */ false);
             throw rejection(maxKeys + " other keys are in use", keys.sweepIntervalNanos(), ", or raise maxKeys");
         }
         return limiter;
@@ -310,7 +315,9 @@ final class RateLimitPolicy implements Policy {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             RateLimiter limiter = policy.limiter(self, key);
-            if (limiter.hasWaiters() || limiter.poll(permits) != Limit.TAKEN || limiter.isRetired()) {
+            // Waiting calls go first. Unlike take, poll counts no rejection, since the layer asks again.
+            boolean taken = !limiter.hasWaiters() && limiter.poll(permits) == Limit.TAKEN;
+            if (!taken || limiter.isRetired()) {
                 throw Detour.TAKEN;
             }
             return QUIET;

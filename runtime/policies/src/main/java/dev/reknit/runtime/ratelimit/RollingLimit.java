@@ -48,8 +48,8 @@ final class RollingLimit implements Limit {
         weighted = true;
         Ring ring = current;
         int permits = Math.min(wanted, ring.settings.value());
-        // Find the latest turn that must have left the window for these permits to be available. A turn that is no
-        // longer in the ring has already left the window.
+        // The permits are available if at most (value - permits) turns are within the window, so the turn before those
+        // must have left it. A turn that is no longer in the ring has left it.
         long turnsBack = ring.settings.value() - permits + 1L;
         if (turnsBack <= Math.min(ring.head, ring.size())) {
             long elapsed = Ring.between(ring.word(ring.head - turnsBack), clock.nanoTime());
@@ -60,6 +60,7 @@ final class RollingLimit implements Limit {
                 return ring.settings.windowNanos() - Math.max(0, elapsed);
             }
         }
+        // The check has found room for all. If a turn fails nevertheless, the earlier ones are not given back.
         long wait = TAKEN;
         for (int i = 0; i < permits && wait == TAKEN; i++) {
             wait = takeOne(clock);
@@ -164,7 +165,7 @@ final class RollingLimit implements Limit {
         private final long[] words;
 
         /** The ring entry that was overwritten by the {@code SEALED} marker. */
-        private long oldest;
+        private long wordUnderSeal;
 
         /** The next turn. */
         volatile long head;
@@ -219,7 +220,7 @@ final class RollingLimit implements Limit {
                 if (isTaken(word, round(turn))) {
                     advanceHead(turn);
                 } else if (turn == head && WORD.compareAndSet(words, index(turn), word, SEALED)) {
-                    oldest = word;
+                    wordUnderSeal = word;
                     return turn;
                 }
             }
@@ -231,7 +232,7 @@ final class RollingLimit implements Limit {
             Ring copy = new Ring(to, capacity, acceptedBefore + turns - kept);
             for (int i = 0; i < kept; i++) {
                 long word = word(turns - kept + i);
-                long elapsed = between(word == SEALED ? oldest : word, now);
+                long elapsed = between(word == SEALED ? wordUnderSeal : word, now);
                 copy.words[i] = encode(now - Math.max(0, elapsed), 0);
             }
             copy.head = kept;

@@ -72,7 +72,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     /** Whether the call has its outcome. Accessed only within decisions. */
     private boolean over;
 
-    /** A decision: a step that never runs concurrently with another step of the same call. */
+    /**
+     * A decision: a step that never runs concurrently with another step of the same call. If it throws, the call fails
+     * with that exception.
+     */
     interface Step {
         void run() throws Throwable;
     }
@@ -150,8 +153,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 steps.remove().run();
                 return null;
             });
-        } catch (Throwable end) {
-            fail(end);
+        } catch (Throwable failure) {
+            fail(failure);
         }
         if (election != null && over && running.isEmpty()) {
             election.closed();
@@ -299,7 +302,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
     private void ended(Attempt attempt, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
         try {
-            if (attempt.settle()) {
+            boolean wasRunning = attempt.settle();
+            if (wasRunning) {
                 judge(attempt, value, failover.assess(attempt.choice, value, thrown));
             }
         } finally {
@@ -319,12 +323,15 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             failover.succeeded(attempt.choice);
             succeed(value);
             endAndCancelAttempts();
-        } else if (!failover.failed(attempt.choice, failed, /* callerWaits= */ false)) {
-            // No failover is allowed. Unless the outcome is a result, deliver throws it.
-            succeed(failover.deliver(failed));
-            endAndCancelAttempts();
         } else {
-            failOver();
+            boolean mayFailOver = failover.failed(attempt.choice, failed, /* callerWaits= */ false);
+            if (mayFailOver) {
+                failOver();
+            } else {
+                // Unless the outcome is a result, deliver throws it.
+                succeed(failover.deliver(failed));
+                endAndCancelAttempts();
+            }
         }
     }
 
@@ -335,13 +342,15 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             failover.reportFailover(next);
             schedule(next);
         } else if (running.isEmpty()) {
+            // Unless it has a result to deliver, giveUp throws.
             succeed(failover.giveUp());
         }
     }
 
     /** Handles an instance that has exceeded its time limit. */
     private void hung(Attempt attempt, long limitNanos) throws Throwable {
-        if (!attempt.cancel()) {
+        boolean wasRunning = attempt.cancel();
+        if (!wasRunning) {
             return;
         }
         TimeoutException failure = new TimeoutException(
@@ -360,7 +369,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         if (!(reason instanceof BulkheadException)) {
             throw reason;
         }
-        if (attempt.settle()) {
+        boolean wasRunning = attempt.settle();
+        if (wasRunning) {
             judge(attempt, null, new FailedAttempt(Fault.HUNG, reason, Verdict.NOT_EXECUTED, null));
         }
     }
@@ -417,7 +427,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
         /** Starts the timers and calls the instance. Runs outside decisions. */
         private void begin() {
-            // A member that the failover has chosen is already acquired; a voter is not. Both calls are idempotent.
+            // Failover.first and next have already acquired the member, whereas a voter is acquired only below.
+            // Acquiring twice, or releasing without having acquired, does nothing.
             if (cancelled) {
                 choice.release();
                 return;
@@ -501,7 +512,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
         /** Cancels this attempt. Returns false if it has already finished. */
         private boolean cancel() {
-            if (!settle()) {
+            boolean wasRunning = settle();
+            if (!wasRunning) {
                 return false;
             }
             cancelled = true;

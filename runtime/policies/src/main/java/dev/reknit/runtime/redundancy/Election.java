@@ -34,6 +34,8 @@ final class Election {
     private final Failover failover;
     private final FieldPlan plan;
     private final ConcurrentCall call;
+
+    /** The votes; null until {@link #ask}. */
     private @Nullable Ballot ballot;
     /** A vote of the majority; null until there is one. */
     private @Nullable Vote winner;
@@ -86,17 +88,17 @@ final class Election {
                     plan.site() + ": " + failover.target().name()
                             + " is not idempotent, and a vote would execute it on every instance; use another strategy");
         }
-        ask(failover.nextAll());
+        ask(failover.takeVoters());
     }
 
     /** Waits until the earlier calls of the group have ended, and then chooses and synchronizes the voters. */
     private void beginStateful(StateTransfer transfer) throws Throwable {
         turnEnded = new CompletableFuture<>();
         call.after(failover.lockstep().enqueue(turnEnded), () -> {
-            List<Choice> voters = new ArrayList<>(failover.nextAll());
+            List<Choice> voters = new ArrayList<>(failover.takeVoters());
             if (failover.lockstep().isDisputed() || !canDecide(voters)) {
-                // With the fit instances taken, this returns the ejected ones.
-                voters.addAll(failover.nextAll());
+                // All votes are needed. With the fit instances taken, this returns the ejected ones.
+                voters.addAll(failover.takeVoters());
             }
             synchronize(voters.iterator(), voters, transfer);
         });
@@ -209,6 +211,8 @@ final class Election {
             // An instance that threw is taken not to have executed the call; one that hung or answered wrongly may
             // have.
             mayHaveExecuted.set(choice.index(), failed.fault() != Fault.THREW);
+            // Before there is a majority, the failure may still turn out to be the call's answer. Afterwards it is a
+            // fault.
             if (winner == null) {
                 failover.classifyAndRecord(choice, failed);
             } else {
@@ -232,8 +236,8 @@ final class Election {
         }
         // The running voters cannot make a majority. Only stateless instances can still join the vote.
         boolean stateless = turnEnded == null;
-        // The fit instances have been tried, so nextAll now returns the ejected ones.
-        List<Choice> ejected = stateless ? failover.nextAll() : List.of();
+        // The fit instances have been tried, so takeVoters now returns the ejected ones.
+        List<Choice> ejected = stateless ? failover.takeVoters() : List.of();
         ejected.forEach(call::schedule);
         if (!ejected.isEmpty()) {
             return;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * by one thread at a time, except where noted.
  *
  * <ol>
- *   <li>{@link #first} chooses a member, and {@link #invoke} calls it. A vote takes its members from {@link #nextAll}.
+ *   <li>{@link #first} chooses a member, and {@link #invoke} calls it. A vote uses {@link #takeVoters} instead.
  *   <li>{@link #assess} classifies the outcome, and {@link #succeeded} or {@link #failed} records it.
  *   <li>If a failure permits no failover, {@link #deliver} ends the call. Otherwise {@link #next} chooses another
  *       member, and the steps repeat. If no member is left, {@link #giveUp} ends the call.
@@ -108,7 +108,7 @@ final class Failover {
      */
     Choice resume(Slot slot, int ownTurn) {
         // Refresh the roster, because a direct call checks only its own member against the source.
-        roster = Objects.requireNonNullElse(group.present(), slot.roster());
+        roster = Objects.requireNonNullElse(group.readRoster(), slot.roster());
         turn = ownTurn;
         // This object is created after the attempt, so the time left now does not show what was left at the start.
         hadTime = true;
@@ -213,7 +213,7 @@ final class Failover {
      * Switches to the latest discovered roster, because members may have been replaced and closed during an attempt.
      */
     private void followDiscovery() {
-        Roster latest = group.discovery() == null ? null : group.present();
+        Roster latest = group.discovery() == null ? null : group.readRoster();
         if (latest != null && latest != roster) {
             adopt(latest);
         }
@@ -268,7 +268,7 @@ final class Failover {
         }
         whyNoFailover = consumables == null ? null : consumables.rewind();
         if (whyNoFailover == null) {
-            whyNoFailover = plan.deny(tried.size());
+            whyNoFailover = plan.requestAttempt(tried.size());
         }
         return whyNoFailover == null ? choose() : null;
     }
@@ -321,10 +321,10 @@ final class Failover {
     }
 
     /**
-     * Returns the untried members that are healthy enough to be called, or all untried members if there are no such
-     * members.
+     * Marks as tried, and returns, the untried members that are healthy enough to be called; if there are none, all
+     * untried members. A second call therefore returns the ejected members.
      */
-    List<Choice> nextAll() {
+    List<Choice> takeVoters() {
         Roster all = roster();
         int[] fit = health().ejections().chooseAll(all.instances(), excluded(), all.down(), now());
         health().reportPanic(all);
@@ -380,7 +380,7 @@ final class Failover {
     /** Returns why {@code accept} rejects a result; null if it does not. */
     @Nullable
     ResultRejectedException wrong(Choice choice, @Nullable Object result) throws Throwable {
-        return target.tested() ? plan.wrong(owner(), result, target, choice.name()) : null;
+        return target.tested() ? plan.rejectionOf(owner(), result, target, choice.name()) : null;
     }
 
     void succeeded(Choice choice) {

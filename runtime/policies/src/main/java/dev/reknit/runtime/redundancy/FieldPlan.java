@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Besides the settings, a plan holds the methods that the annotation names, and a {@link Target} for each method of
  * the field's interface. The <i>owner</i> is the object that has the field. A <i>direct call</i> is one that the
- * generated proxy makes itself; see {@link Group}. The replicas of a class have a plan too, but no field.
+ * generated proxy makes itself; see {@link Group}.
+ *
+ * <p>The replicas of a class have a plan too, but no field. Their "instances" are their names, and the durable module
+ * makes the calls. Such a plan has no call paths and no budget, uses the system environment, and is never replaced.
  */
 final class FieldPlan {
     private final MethodHandles.Lookup lookup;
@@ -157,7 +160,13 @@ final class FieldPlan {
     /** Creates the plan for the replicas of a class. The owner of their group is the list of their names. */
     static FieldPlan ofReplicas(MethodHandles.Lookup lookup, Site site, Redundant redundant) {
         return new FieldPlan(
-                lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, /* field= */ null);
+                lookup,
+                site,
+                redundant,
+                Source.ofOwner(site.toString()),
+                String.class,
+                /* ofStatic= */ true,
+                /* field= */ null);
     }
 
     private FieldPlan(
@@ -183,7 +192,7 @@ final class FieldPlan {
         this.accept = ownerMethod("accept", acceptName, "boolean", "(result)", 1, boolean.class);
         this.weight = ownerMethod("weight", redundant.weight(), "number", "(instance)", 1, Number.class);
         OwnerMethod agree = ownerMethod("agree", redundant.agree(), "boolean", "(result, result)", 2, boolean.class);
-        this.agreement = new Agreement(agree, redundant.tolerance(), (one, other) -> false);
+        this.agreement = new Agreement(agree, redundant.tolerance(), /* alike= */ (one, other) -> false);
         this.probe = findProbe(redundant.probe(), type);
         this.id = ownerMethod("id", redundant.id(), "String", "(instance)", 1, String.class);
         this.maxAttempts = redundant.maxAttempts();
@@ -273,6 +282,7 @@ final class FieldPlan {
         version = configurationVersion;
     }
 
+    /** Returns whether the configuration and the environment are still those for which this plan was made. */
     boolean isCurrent() {
         return (version == GuardedField.configurationVersion() && environment == Environment.current())
                 || isOfReplicas();
@@ -387,9 +397,12 @@ final class FieldPlan {
         }
     }
 
-    /** Requests another attempt; returns the reason if it is denied, and otherwise null. */
+    /**
+     * Checks {@code maxAttempts} and withdraws an attempt from the budget. Returns the reason if it is denied, and
+     * otherwise null.
+     */
     @Nullable
-    String deny(int attempts) {
+    String requestAttempt(int attempts) {
         if (attempts == maxAttempts) {
             return "maxAttempts is " + maxAttempts;
         }
@@ -415,10 +428,14 @@ final class FieldPlan {
 
     /** Returns why {@code accept} rejects a result, or null. An exception of that method is propagated. */
     @Nullable
-    ResultRejectedException wrong(@Nullable Object owner, @Nullable Object result, Target target, String instance)
+    ResultRejectedException rejectionOf(@Nullable Object owner, @Nullable Object result, Target target, String instance)
             throws Throwable {
         OwnerMethod test = accept;
-        if (test == null || !target.tested() || !test.takes(result) || Boolean.TRUE.equals(test.call(owner, result))) {
+        if (test == null || !target.tested() || !test.takes(result)) {
+            return null;
+        }
+        boolean accepted = Boolean.TRUE.equals(test.call(owner, result));
+        if (accepted) {
             return null;
         }
         return new ResultRejectedException(

@@ -233,20 +233,20 @@ final class Group implements InvocationHandler {
             }
             GroupHealth groupHealth = ensureHealth(plan);
             // Build the roster outside the lock, because doing so calls application code to get the ids.
-            Roster made = Roster.of(
+            Roster created = Roster.of(
                     instances,
                     discovered,
                     before,
                     plan,
                     owner,
                     Environment.current().clock().nanoTime());
-            prober.markNewMembers(plan, made);
-            if (replace(before, made, discoverer)) {
+            prober.markNewMembers(plan, created);
+            if (replace(before, created, discoverer)) {
                 groupHealth.ejections().invalidate();
-                groupHealth.fieldMetrics().watch(this, made, before);
-                plan.warnings().check(made, before, Environment.current());
-                prober.probeNewMembers(plan, made, before);
-                return made;
+                groupHealth.fieldMetrics().rosterChanged(this, created, before);
+                plan.warnings().check(created, before, Environment.current());
+                prober.probeNewMembers(plan, created, before);
+                return created;
             }
             // Another thread was first. Retry with the instances already read, because the source may be a stream,
             // which cannot be read again.
@@ -266,13 +266,13 @@ final class Group implements InvocationHandler {
 
     /** Returns the roster that was read last; null if none was. */
     @Nullable
-    Roster latest() {
+    Roster cachedRoster() {
         return roster;
     }
 
     /** Returns the current roster, read from the source; null if that fails, which the next call reports. */
     @Nullable
-    Roster present() {
+    Roster readRoster() {
         FieldPlan plan = plan();
         try {
             return roster(plan, plan.source().read(owner));
@@ -340,7 +340,7 @@ final class Group implements InvocationHandler {
 
     PoolView view(long now) {
         FieldPlan plan = plan();
-        Roster current = present();
+        Roster current = readRoster();
         List<PoolView.Member> members = new ArrayList<>();
         if (current != null) {
             for (MemberRecord each : current.records()) {

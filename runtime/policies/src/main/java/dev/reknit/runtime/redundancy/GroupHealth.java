@@ -64,7 +64,7 @@ final class GroupHealth {
         rates = rates(plan);
         fieldMetrics = Pools.show(group, plan, Environment.current());
         poolLifeline = new Lifeline(now());
-        poolLine = fieldMetrics.watch(group, poolLifeline);
+        poolLine = fieldMetrics.addPoolLifeline(group, poolLifeline);
     }
 
     private static @Nullable SuccessRates rates(FieldPlan plan) {
@@ -117,10 +117,12 @@ final class GroupHealth {
         // concurrent failure is not missed.
         record.troubled = false;
         record.lifeline.works(now());
-        if (ejections.succeeded(record.instance())) {
+        boolean hasReturned = ejections.succeeded(record.instance());
+        if (hasReturned) {
             record.warmUp(now());
             Environment.current().publish(new InstanceReturned(plan.site(), record.name()));
         } else if (ejections.hasRecordOf(record.instance())) {
+            // The detector has ignored this success, or a failure has followed it.
             record.troubled = true;
         }
         reportRecovery(roster, record);
@@ -130,6 +132,7 @@ final class GroupHealth {
         long now = now();
         fieldMetrics.count(fault);
         record.recordOutage(now);
+        // One vote against the majority ejects a member; other failures must be repeated.
         OutlierDetector.Ejection ejection = fault == Fault.DISSENTED
                 ? ejections.eject(record.instance(), roster.instances(), now)
                 : ejections.failed(record.instance(), roster.instances(), now);

@@ -47,9 +47,10 @@ final class Lockstep {
     /** Returns the means of transferring state among the instances, or null if they are stateless. */
     static @Nullable StateTransfer transfer(Object[] instances, Environment environment) {
         StateTransfer durable = environment.existingPart(StateTransfer.class);
-        return BY_INTERFACE.isFor(instances)
-                ? BY_INTERFACE
-                : durable != null && durable.isFor(instances) ? durable : null;
+        if (BY_INTERFACE.isFor(instances)) {
+            return BY_INTERFACE;
+        }
+        return durable != null && durable.isFor(instances) ? durable : null;
     }
 
     /**
@@ -69,8 +70,11 @@ final class Lockstep {
     }
 
     /**
-     * Returns an instance that has the state of the majority, or null if there is none. If all instances are behind and
-     * there is no {@link #witness} to copy from, first marks them all as up to date.
+     * Returns an instance that has the state of the majority, preferably one that is not failing; null if there is
+     * none.
+     *
+     * <p>If all instances are behind and there has never been a majority, none could ever be brought up to date. They
+     * are then first marked as up to date.
      */
     @Nullable
     MemberRecord donor(Roster roster) {
@@ -98,21 +102,23 @@ final class Lockstep {
     /**
      * Records a call without a majority.
      *
-     * @param made the instances that have executed it, or may have
+     * @param executed the instances that have executed it, or may have
      */
-    void disagreed(Failover call, ConcurrentCall attempt, BitSet made) {
-        disputed |= !made.isEmpty();
-        Roster roster = call.roster();
-        int[] others = IntStream.range(0, roster.size())
-                .filter(each -> !made.get(each) && !roster.record(each).behind)
+    void disagreed(Failover failover, ConcurrentCall call, BitSet executed) {
+        disputed |= !executed.isEmpty();
+        Roster roster = failover.roster();
+        int[] unchanged = IntStream.range(0, roster.size())
+                .filter(each -> !executed.get(each) && !roster.record(each).behind)
                 .toArray();
-        if (made.isEmpty()
-                || 2 * Arrays.stream(others).mapToDouble(call::weight).sum() > call.totalWeight()) {
+        // No instance has to catch up if none has executed the call, or if the unchanged ones form a majority.
+        if (executed.isEmpty()
+                || 2 * Arrays.stream(unchanged).mapToDouble(failover::weight).sum() > failover.totalWeight()) {
             return;
         }
-        for (int each : others) {
+        for (int each : unchanged) {
             MemberRecord record = roster.record(each);
-            record.missed.add(() -> attempt.start(call.choice(each)) instanceof CompletionStage<?> stage
+            // The task executes the missed call later, and waits for an asynchronous result.
+            record.missed.add(() -> call.start(failover.choice(each)) instanceof CompletionStage<?> stage
                     ? stage.toCompletableFuture().get()
                     : null);
             record.behind = record.missed.size() > MAX_MISSED;

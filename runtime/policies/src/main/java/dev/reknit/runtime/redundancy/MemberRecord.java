@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group's record of one instance, apart from its ejections: its load, latency, recent success rate and warm-up.
  * Counts are exact; a latency sample may be lost when several threads record one at once.
+ *
+ * <p>It also holds flags that other classes maintain: {@link Prober} has {@code listed} and {@code probed}, and sets
+ * {@code starting}. {@link GroupHealth} clears that, and has {@code down} and {@code troubled}. {@code behind} and
+ * {@code missed} serve the {@link Lockstep} of a vote.
  */
 final class MemberRecord {
     /**
@@ -51,8 +55,8 @@ final class MemberRecord {
     volatile boolean probed;
 
     /**
-     * Whether the instance's next success must be recorded, because the instance is new, or because the instance or its
-     * pool has failed.
+     * Whether the instance's next success must be recorded, because the instance is new, or it or its pool has failed.
+     * Other successes would change no record, and are skipped for speed.
      */
     volatile boolean troubled = true;
 

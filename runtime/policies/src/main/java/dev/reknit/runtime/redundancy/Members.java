@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class Members<T> implements Iterable<T>, AutoCloseable {
     // One read of the list runs at a time. startRead begins it, for the first caller or for refreshIfDue, and runs
     // refresh, directly or in the background through refreshWithTimeout. refresh calls read, which creates the
-    // instances of new names, and then replace, which installs the new list and retires the instances that have left.
+    // instances of new names, and then installAndRetire, which makes the new list take effect.
 
     private static final long MIN_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -67,7 +67,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     private final long everyNanos;
 
     /** The read in progress; null for none. */
-    private final AtomicReference<@Nullable CompletableFuture<Listing>> reading = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompletableFuture<Listing>> runningRead = new AtomicReference<>();
 
     /** The latest list; null before the first read. Written under the lock, as is {@link #closed}. */
     private volatile @Nullable Listing known;
@@ -194,6 +194,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         return (List<T>) listing().instances();
     }
 
+    /** Returns the latest list. Waits for the first one, and otherwise starts a refresh if one is due. */
     Listing listing() {
         if (closed) {
             throw new IllegalStateException(this + " is closed");
@@ -257,12 +258,12 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
 
     /** Starts to read the list, or returns the read that is already in progress. */
     private CompletableFuture<Listing> startRead(Environment environment, boolean inBackground) {
-        CompletableFuture<Listing> running = reading.get();
+        CompletableFuture<Listing> running = runningRead.get();
         if (running != null) {
             return running;
         }
         CompletableFuture<Listing> own = new CompletableFuture<>();
-        if (!reading.compareAndSet(null, own)) {
+        if (!runningRead.compareAndSet(null, own)) {
             return startRead(environment, inBackground);
         }
         // In virtual time, the list is read on the caller's thread, because a scheduled task would not run until the
@@ -272,7 +273,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
                 Daemons.schedule(environment.scheduler(), 0, () -> refreshWithTimeout(environment, own));
             } catch (Error unscheduled) {
                 // No read has begun, so a later call must be able to start one.
-                reading.set(null);
+                runningRead.set(null);
                 throw unscheduled;
             }
         } else {
@@ -325,7 +326,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
 
     private void endRead(Environment environment) {
         readAt = environment.clock().nanoTime();
-        reading.set(null);
+        runningRead.set(null);
     }
 
     /** Reads the names, creates the instances of the new ones, and installs the result. Fails if it is empty. */
@@ -353,7 +354,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
             throw failure != null ? failure : new IOException("the list is empty");
         }
         Listing after = Listing.of(byName);
-        replace(before, after, environment);
+        installAndRetire(before, after, environment);
         return after;
     }
 
@@ -365,10 +366,11 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     /** Installs a list and retires the members that have left, or the new ones if this object is closed by now. */
-    private void replace(Listing before, Listing after, Environment environment) {
+    private void installAndRetire(Listing before, Listing after, Environment environment) {
         List<DiscoveredMember> joined = after.without(before);
         List<DiscoveredMember> left = before.without(after);
-        if (!installUnlessClosed(after)) {
+        boolean installed = installUnlessClosed(after);
+        if (!installed) {
             joined.forEach(each -> each.retire(/* withGrace= */ false));
         } else if (!joined.isEmpty() || !left.isEmpty()) {
             environment.publish(new PoolEvent.Changed(

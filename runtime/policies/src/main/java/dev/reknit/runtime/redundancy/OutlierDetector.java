@@ -48,7 +48,10 @@ final class OutlierDetector {
     @GuardedBy("this")
     private HealthSettings settings;
 
-    /** Changes whenever a {@link Snapshot} becomes invalid. Written under the lock. */
+    /**
+     * Changes whenever a cached {@link Snapshot} becomes invalid. Written under the lock. A snapshot depends only on
+     * the entries that are ejected or demoted, so merely counting a failure does not change the version.
+     */
     private volatile int version;
 
     /** The records of the instances that have failed, keyed by instance identity. */
@@ -85,8 +88,13 @@ final class OutlierDetector {
      */
     record Ejection(int failures, long nanos, int left) {}
 
-    /** The record of an instance that has failed. */
+    /**
+     * The record of an instance that has failed. It first only counts failures. An ejection sets {@code ejections} and
+     * {@code keptAwayUntil}; once that time has passed, a call sets {@code onTrial}. If the share has no room for an
+     * ejection, {@code demoted} is set instead. A success removes the entry.
+     */
     private static final class Entry {
+        /** The number of consecutive failures. */
         int failures;
 
         /**
@@ -96,8 +104,9 @@ final class OutlierDetector {
         int ejections;
 
         /** The time until which other calls avoid the instance. */
-        long until;
+        long keptAwayUntil;
 
+        /** Whether a call has claimed the trial, and has not ended yet. */
         boolean onTrial;
 
         /**
@@ -121,18 +130,18 @@ final class OutlierDetector {
 
         /** Stops keeping calls away from the instance. Its record of failures and ejections stays. */
         void stopKeepingAway(long now) {
-            until = now;
+            keptAwayUntil = now;
         }
 
         /** Returns whether calls avoid the instance, because it is ejected or another call has its trial. */
         boolean keptAway(long now) {
-            return ejections > 0 && until - now > 0;
+            return ejections > 0 && keptAwayUntil - now > 0;
         }
 
         /** Returns the time until the instance stops being kept away, or else demoted; 0 or less if it is neither. */
         long avoidedNanos(long now) {
             if (keptAway(now)) {
-                return until - now;
+                return keptAwayUntil - now;
             }
             return demoted ? demotedUntil - now : 0;
         }
@@ -208,10 +217,10 @@ final class OutlierDetector {
      * @return its index; -1 if all were tried
      */
     synchronized int choose(Object[] group, boolean[] tried, boolean[] down, Pick pick, long now) {
-        int[] fit = withoutDemoted(group, fit(group, tried, down, now), now);
+        int[] fit = withoutDemoted(group, updateAndFindFit(group, tried, down, now), now);
         if (fit.length == 0) {
-            int[] doubtful = untried(tried);
-            return doubtful.length == 0 ? -1 : pick.of(doubtful);
+            int[] unfit = untried(tried);
+            return unfit.length == 0 ? -1 : pick.of(unfit);
         }
         int choice = pick.of(fit);
         putOnTrial(group, choice, now);
@@ -223,7 +232,7 @@ final class OutlierDetector {
      * instances.
      */
     synchronized int[] chooseAll(Object[] group, boolean[] tried, boolean[] down, long now) {
-        int[] fit = fit(group, tried, down, now);
+        int[] fit = updateAndFindFit(group, tried, down, now);
         for (int each : fit) {
             putOnTrial(group, each, now);
         }
@@ -233,7 +242,7 @@ final class OutlierDetector {
     /**
      * The candidates for first attempts, valid while the {@link #version} stays the same.
      *
-     * @param fit their indices; empty if only doubtful instances are left
+     * @param fit their indices; empty if only ejected or down instances are left
      * @param trials the indices that a call must {@link #claim}
      * @param validNanos the time until an ejection or demotion ends; {@link Long#MAX_VALUE} if there is none
      */
@@ -241,9 +250,10 @@ final class OutlierDetector {
 
     /**
      * Returns the candidates that {@link #choose} would pick from, so that calls can choose without taking the lock.
+     * The {@code excluded} instances are treated as tried.
      */
     synchronized Snapshot snapshot(Object[] group, boolean[] excluded, boolean[] down, long now) {
-        int[] fit = withoutDemoted(group, fit(group, excluded, down, now), now);
+        int[] fit = withoutDemoted(group, updateAndFindFit(group, excluded, down, now), now);
         BitSet trials = new BitSet();
         long validNanos = Long.MAX_VALUE;
         for (int i = 0; !clean && i < group.length; i++) {
@@ -273,9 +283,12 @@ final class OutlierDetector {
         return true;
     }
 
-    /** Returns the untried instances that are neither down nor kept away; in panic mode, all untried ones. */
+    /**
+     * Returns the untried instances that are neither down nor kept away; in panic mode, all untried ones. First adapts
+     * the entries to the group, which may have shrunk, and then decides whether panic mode is active.
+     */
     @GuardedBy("this")
-    private int[] fit(Object[] group, boolean[] tried, boolean[] down, long now) {
+    private int[] updateAndFindFit(Object[] group, boolean[] tried, boolean[] down, long now) {
         forgetFormerMembers(group);
         limitExclusions(group, now);
         int[] fit = new int[group.length];
@@ -341,7 +354,7 @@ final class OutlierDetector {
             entry.onTrial = true;
             // The trial excludes other calls only if the allowed share has room for that.
             if (countKeptAway(group, now) < settings.share(group.length)) {
-                entry.until = now + settings.ejectionNanos(entry.ejections);
+                entry.keptAwayUntil = now + settings.ejectionNanos(entry.ejections);
             }
         }
     }
@@ -402,7 +415,7 @@ final class OutlierDetector {
         entry.ejections++;
         anyEjected = true;
         long nanos = settings.ejectionNanos(entry.ejections);
-        entry.until = now + nanos;
+        entry.keptAwayUntil = now + nanos;
         return new Ejection(entry.failures, nanos, group.length - away - 1);
     }
 
@@ -460,7 +473,7 @@ final class OutlierDetector {
         if (entry == null) {
             return new Member(name, State.IN_USE, 0, 0, 0);
         }
-        long leftMillis = entry.keptAway(now) ? (entry.until - now) / 1_000_000 : 0;
+        long leftMillis = entry.keptAway(now) ? (entry.keptAwayUntil - now) / 1_000_000 : 0;
         return new Member(name, entry.state(now), entry.failures, entry.ejections, leftMillis);
     }
 
@@ -498,7 +511,7 @@ final class OutlierDetector {
         Entry next = null;
         for (Object instance : group) {
             Entry each = entries.get(instance);
-            if (each != null && each.keptAway(now) && (next == null || each.until - next.until < 0)) {
+            if (each != null && each.keptAway(now) && (next == null || each.keptAwayUntil - next.keptAwayUntil < 0)) {
                 next = each;
             }
         }
@@ -525,6 +538,7 @@ final class OutlierDetector {
     @GuardedBy("this")
     private Entry findOrAdd(Object instance, Object[] group) {
         clean = false;
+        // The instance may be missing from the verified group, so the next choice must check again.
         if (group != verifiedGroup) {
             verifiedGroup = null;
         }

@@ -95,7 +95,7 @@ public final class Pool {
     }
 
     private Roster rosterWith(String id) {
-        Roster roster = group.present();
+        Roster roster = group.readRoster();
         List<String> ids = roster == null
                 ? List.of()
                 : roster.records().stream().map(MemberRecord::name).toList();

@@ -65,10 +65,12 @@ final class PoolCall implements PooledMethod.Call, Layer {
         } catch (Throwable failure) {
             return failed(failure);
         }
+        // No attempt was made. This is outside the try block, because failures of the slow path must not restart it.
         if (pendingMembers != null) {
             return path.start(this);
         }
-        if (!succeedsAtOnce(result)) {
+        boolean completed = tryComplete(result);
+        if (!completed) {
             return returned(result);
         }
         if (AttemptMark.isUsed()) {
@@ -79,8 +81,9 @@ final class PoolCall implements PooledMethod.Call, Layer {
 
     /**
      * Admits a first attempt to the fast path. Only a process that uses {@link AttemptMark}s needs to check.
+     * {@link #call} undoes this after a success; on the slow path, the run takes the attempt over.
      *
-     * @throws Detour to move the attempt to the slow path; it is no failure
+     * @throws Detour which {@link #call} passes to {@link #failed}, so that the attempt is made on the slow path
      */
     private void enterFirstAttempt() {
         if (AttemptMark.isUsed() && !path.firstAttempts().enter()) {
@@ -89,7 +92,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     }
 
     /** Credits and releases the member if the first result is complete and good, and returns whether it is. */
-    private boolean succeedsAtOnce(@Nullable Object result) {
+    private boolean tryComplete(@Nullable Object result) {
         Choice choice = Objects.requireNonNull(current);
         if (path.asynchronous() && !Gate.succeededAlready(result)) {
             return false;
@@ -174,8 +177,9 @@ final class PoolCall implements PooledMethod.Call, Layer {
             succeeded(choice);
             return PASS;
         }
-        if (!failover.failed(choice, attempt, /* callerWaits= */ !path.asynchronous())) {
-            // No failover is allowed. Unless the outcome is a result, deliver throws it.
+        boolean mayFailOver = failover.failed(choice, attempt, /* callerWaits= */ !path.asynchronous());
+        if (!mayFailOver) {
+            // Unless the outcome is a result, deliver throws it.
             call.succeed(failover.deliver(attempt));
             return PASS;
         }

@@ -26,7 +26,13 @@ import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Monitoring for one redundant field: the groups that have been called, held weakly. Thread-safe. */
+/**
+ * The metrics and the JMX bean of one redundant field. Each object that has the field has its own pool, a
+ * {@link Group}; this class sums over those that have been called, and holds them weakly. Thread-safe.
+ *
+ * <p>A {@link Lifeline} records the failures and recoveries of one pool or member. {@link PoolLifelines} adds them up
+ * by name, and {@link #lifetimes} reports the totals.
+ */
 final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private final Environment environment;
     private final Set<Group> groups = Collections.newSetFromMap(new WeakHashMap<>());
@@ -38,8 +44,8 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private final boolean votes;
     private final boolean ofReplicas;
 
-    /** The last known names of the instances, which are kept after all groups are gone. */
-    private volatile List<String> instances = List.of();
+    /** The last known names of the members in the metrics, which are kept after all groups are gone. */
+    private volatile List<String> memberSubjects = List.of();
 
     /** The last known size of the largest group. */
     private volatile int size;
@@ -101,10 +107,12 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     /** Returns the availability totals over all objects of the class. */
     @Override
     public List<Lifetimes> lifetimes(long now, long windowNanos) {
-        List<Roster> rosters =
-                groups().stream().map(Group::present).filter(Objects::nonNull).toList();
+        List<Roster> rosters = groups().stream()
+                .map(Group::readRoster)
+                .filter(Objects::nonNull)
+                .toList();
         if (!rosters.isEmpty()) {
-            instances = rosters.stream()
+            memberSubjects = rosters.stream()
                     .flatMap(each -> each.records().stream())
                     .map(this::subject)
                     .distinct()
@@ -113,8 +121,12 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         }
         List<Lifetimes> found = new ArrayList<>();
         found.add(Lifetimes.of(
-                meters.subject(), lifelines.seen(meters.subject(), now, windowNanos), size, votes ? size / 2 + 1 : 1));
-        instances.forEach(each -> found.add(Lifetimes.of(each, lifelines.seen(each, now, windowNanos), 0, 0)));
+                meters.subject(),
+                lifelines.seen(meters.subject(), now, windowNanos),
+                size,
+                /* needed= */ votes ? size / 2 + 1 : 1));
+        memberSubjects.forEach(each -> found.add(
+                Lifetimes.of(each, lifelines.seen(each, now, windowNanos), /* members= */ 0, /* needed= */ 0)));
         return found;
     }
 
@@ -123,30 +135,34 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         return meters.subject() + "/" + record.name();
     }
 
-    /** Counts the failures of a group as a whole. */
-    PoolLifelines.Line watch(Group group, Lifeline whole) {
+    /** Adds the lifeline of a group as a whole to the totals, and returns its registration. */
+    PoolLifelines.Line addPoolLifeline(Group group, Lifeline whole) {
         return lifelines.add(meters.subject(), group, whole);
     }
 
-    /** Starts counting the failures of instances that have joined a group, and stops for those that have left. */
-    void watch(Group group, Roster now, @Nullable Roster before) {
+    /**
+     * Adds the lifelines of the members that have joined a group, and ends those of the members that have left. Also
+     * tells the group's {@link Routing} which members have left.
+     */
+    void rosterChanged(Group group, Roster after, @Nullable Roster before) {
         Set<MemberRecord> left = new HashSet<>(before == null ? List.of() : before.records());
-        for (MemberRecord each : now.records()) {
-            if (!left.remove(each)) {
+        for (MemberRecord each : after.records()) {
+            boolean wasMember = left.remove(each);
+            if (!wasMember) {
                 each.line = lifelines.add(subject(each), group, each.lifeline);
             }
         }
         left.forEach(group.routing()::left);
         left.stream().map(each -> each.line).filter(Objects::nonNull).forEach(PoolLifelines.Line::end);
-        if (before == null && instances.isEmpty()) {
-            instances = now.records().stream().map(this::subject).toList();
-            size = now.size();
+        if (before == null && memberSubjects.isEmpty()) {
+            memberSubjects = after.records().stream().map(this::subject).toList();
+            size = after.size();
         }
     }
 
     @Override
-    public List<PoolView> views(String name, Clock now) {
-        return groups().stream().map(each -> each.view(now.nanoTime())).toList();
+    public List<PoolView> views(String name, Clock clock) {
+        return groups().stream().map(each -> each.view(clock.nanoTime())).toList();
     }
 
     private List<Member> members() {

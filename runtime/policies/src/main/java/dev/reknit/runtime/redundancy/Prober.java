@@ -33,13 +33,17 @@ import org.jspecify.annotations.Nullable;
  *   <li><i>Probes.</i> A probe races with its timeout; the first to end passes a result to {@link #ended}. The member's
  *       {@link Pulse} decides from the results when it goes up or down, and {@link GroupHealth} applies that.
  * </ol>
+ *
+ * <p>Four flags of a {@link MemberRecord} show the progress. A new member becomes {@code listed} and {@code starting},
+ * and {@code probed} with its first result. It is {@code down} while its pulse says so, and <i>up</i> if it is neither
+ * starting nor down.
  */
 final class Prober {
     /**
      * The maximum number of unfinished probes of a member. It is limited because each probe that ignores its interrupt
      * keeps a thread busy.
      */
-    private static final int MAX_UNDER_WAY = 8;
+    private static final int MAX_UNFINISHED = 8;
 
     private final Group group;
     private volatile boolean stopped;
@@ -75,6 +79,7 @@ final class Prober {
         if (previous != null) {
             // Calls may still be waiting for the previous roster.
             var unused = roster.ready.thenRun(() -> previous.ready.complete(null));
+            // A member that is already up can serve calls while the new ones are probed.
             if (roster.records().stream().anyMatch(MemberRecord::isUp) && plan.strategy() != Strategy.VOTE) {
                 roster.ready.complete(null);
             }
@@ -152,7 +157,8 @@ final class Prober {
                 });
             }
         };
-        if (environment.scheduler() != SystemTime.INSTANCE) {
+        boolean isVirtualTime = environment.scheduler() != SystemTime.INSTANCE;
+        if (isVirtualTime) {
             Runnable whenDiscarded = () -> {
                 Prober prober = reference.get();
                 if (prober != null) {
@@ -183,7 +189,7 @@ final class Prober {
             markAllUp();
             return;
         }
-        Roster roster = group.present();
+        Roster roster = group.readRoster();
         if (roster == null) {
             return;
         }
@@ -219,7 +225,7 @@ final class Prober {
 
     /** Marks all members as up, because no probe will do so any more. */
     private void markAllUp() {
-        Roster roster = group.latest();
+        Roster roster = group.cachedRoster();
         if (roster != null) {
             roster.records().stream()
                     .filter(each -> !each.isUp())
@@ -234,11 +240,12 @@ final class Prober {
     private void probe(FieldPlan plan, MemberRecord record) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
         Pulse pulse = record.pulse(probe);
-        if (!pulse.begin()) {
+        boolean began = pulse.begin();
+        if (!began) {
             return;
         }
         try {
-            if (pulse.underWay.get() >= MAX_UNDER_WAY) {
+            if (pulse.unfinishedProbes.get() >= MAX_UNFINISHED) {
                 ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
             } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
                 // The queue is not used with a PhiDetector, which would mistake time spent in the queue for
@@ -279,8 +286,8 @@ final class Prober {
                 pulse.discarded(); // The next round probes the member again.
             }
         });
-        pulse.underWay.incrementAndGet();
-        attempt.whenComplete((none, failure) -> pulse.underWay.decrementAndGet());
+        pulse.unfinishedProbes.incrementAndGet();
+        attempt.whenComplete((none, failure) -> pulse.unfinishedProbes.decrementAndGet());
         return attempt;
     }
 
@@ -306,7 +313,7 @@ final class Prober {
         if (stopped) {
             return;
         }
-        Roster roster = Objects.requireNonNull(group.latest());
+        Roster roster = Objects.requireNonNull(group.cachedRoster());
         if (problem == null) {
             succeeded(plan, roster, record, pulse);
         } else {
@@ -314,7 +321,7 @@ final class Prober {
         }
         // Read the roster again, because a roster that was installed in the meantime may have missed this probe's
         // result.
-        checkReady(plan, Objects.requireNonNull(group.latest()));
+        checkReady(plan, Objects.requireNonNull(group.cachedRoster()));
     }
 
     private void succeeded(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse) {
@@ -334,6 +341,7 @@ final class Prober {
 
     private void failed(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse, String problem) {
         boolean wentDown = pulse.failed();
+        // A failure of a member that is already down is recorded too, but only the change is published.
         if (wentDown || record.down) {
             group.ensureHealth(plan).down(roster, record);
         }

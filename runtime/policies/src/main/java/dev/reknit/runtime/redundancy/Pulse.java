@@ -3,10 +3,14 @@ package dev.reknit.runtime.redundancy;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The probe state of one instance: whether it is up, judged by consecutive results or by its silence. Thread-safe. */
+/**
+ * The probe state of one instance. It goes down after {@code fall} failed probes in a row or, if {@code phi} is set,
+ * when its {@link PhiDetector} finds the <i>silence</i> since its last successful probe unusually long. It comes up
+ * after {@code rise} successful probes in a row. Thread-safe.
+ */
 final class Pulse {
-    /** The number of probes that have not ended, including abandoned ones. */
-    final AtomicInteger underWay = new AtomicInteger();
+    /** The number of probes that are still executing, including those that have timed out. */
+    final AtomicInteger unfinishedProbes = new AtomicInteger();
 
     private ProbePlan plan;
     private PhiDetector silence;
@@ -17,8 +21,8 @@ final class Pulse {
     /** When the silence was last checked by {@link #judge}. */
     private long judgedAt;
 
-    /** Whether a probe is going on. */
-    private boolean probing;
+    /** Whether the latest probe has neither ended nor timed out. */
+    private boolean awaitsResult;
 
     Pulse(ProbePlan plan) {
         this.plan = plan;
@@ -35,25 +39,28 @@ final class Pulse {
 
     /** Marks a probe as running. Returns false if one already is. */
     synchronized boolean begin() {
-        boolean free = !probing;
-        probing = true;
+        boolean free = !awaitsResult;
+        awaitsResult = true;
         return free;
     }
 
     /** Ends a probe without a result. */
     synchronized void discarded() {
-        probing = false;
+        awaitsResult = false;
     }
 
     /** Records a successful probe, and returns whether it has brought the instance up. */
     synchronized boolean succeeded(long now) {
-        // A suspected instance that answers in time, without a failed probe, has only paused. Its gap is learned.
+        // An instance that is down but has not failed a probe has only paused, and its gap is learned. That does not
+        // hold if the silence exceeds two intervals plus the timeout of a probe.
         boolean wasOutage =
                 down && (failures > 0 || silence.nanos(now) - 2 * plan.intervalNanos() > plan.timeoutNanos());
-        probing = false;
+        awaitsResult = false;
         failures = 0;
         successes++;
-        if (wasOutage || now - judgedAt > 2 * plan.intervalNanos()) {
+        // Each round calls judge, so a missed round means that this process, and not the instance, has paused.
+        boolean hasMissedRound = now - judgedAt > 2 * plan.intervalNanos();
+        if (wasOutage || hasMissedRound) {
             // Exclude this gap from the statistics, because it would delay the detection of the next failure.
             silence.forgive(now);
         }
@@ -67,10 +74,12 @@ final class Pulse {
 
     /** Records a failed probe, and returns whether it has taken the instance down. */
     synchronized boolean failed() {
-        probing = false;
+        awaitsResult = false;
         successes = 0;
         failures++;
-        if (down || (plan.phi() > 0 && silence.hasHeard()) || failures < plan.fall()) {
+        // The detector can judge only an instance that has answered before. It then replaces the count of failures.
+        boolean isJudgedBySilence = plan.phi() > 0 && silence.hasHeard();
+        if (down || isJudgedBySilence || failures < plan.fall()) {
             return false;
         }
         down = true;

@@ -30,6 +30,7 @@ public final class ReplicaPool {
 
     private ReplicaPool(RedundantField field, List<String> names) {
         this.plan = field.plan();
+        // The names are the group's owner, from which the plan's source reads them as the instances.
         this.group = new Group(field, names);
         this.names = names;
     }
@@ -70,12 +71,17 @@ public final class ReplicaPool {
     public final class Round {
         private final Failover failover;
         private final Ballot ballot;
+
+        /** The replicas that are not ejected; null until needed. Cached, because choosing them marks them as tried. */
         private @Nullable BitSet fit;
 
         private Round(Failover failover, BiPredicate<Object, Object> alike) {
-            Agreement said = plan.agreement();
+            Agreement configured = plan.agreement();
             this.failover = failover;
-            this.ballot = new Ballot(new Agreement(said.method(), said.tolerance(), alike), null, names.size());
+            this.ballot = new Ballot(
+                    new Agreement(configured.method(), configured.tolerance(), alike),
+                    /* owner= */ null,
+                    /* total= */ names.size());
         }
 
         /** Whether a replica is not ejected. */
@@ -86,7 +92,7 @@ public final class ReplicaPool {
             BitSet known = fit;
             if (known == null) {
                 known = new BitSet();
-                for (Choice each : failover.nextAll()) {
+                for (Choice each : failover.takeVoters()) {
                     known.set(each.index());
                 }
                 fit = known;
@@ -139,7 +145,7 @@ public final class ReplicaPool {
 
         /** Counts a result or a failure as a vote. An exception of the application's comparison is propagated. */
         public void vote(int replica, @Nullable Object result, @Nullable Throwable failure) throws Throwable {
-            ballot.add(new Vote(failover.choice(replica), 1, result, failure));
+            ballot.add(new Vote(failover.choice(replica), /* weight= */ 1, result, failure));
         }
 
         /** Returns the replicas that voted with the majority; empty if there is no majority. */

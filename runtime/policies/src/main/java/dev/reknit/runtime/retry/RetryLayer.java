@@ -136,6 +136,7 @@ final class RetryLayer implements Layer, LongSupplier {
         recordRetry(wait);
         if (step != null) {
             step.retryAfter(wait, run.failure());
+            // The step has recorded the delay durably, so this layer adds none.
             return 0;
         }
         return wait;

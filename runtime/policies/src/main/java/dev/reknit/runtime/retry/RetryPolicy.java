@@ -52,7 +52,10 @@ final class RetryPolicy implements Policy {
 
     private final RetrySettings settings;
     private final BackoffDelays waits;
+
+    /** Matches {@code retryOn} and {@code abortOn}. */
     private final FailureMatcher matcher;
+
     private final RulesOutRetry rulesOutRetry = new RulesOutRetry();
     /** Selects the failures that are retried; null for no restriction. {@link #ignoreTest} excludes failures. */
     private final @Nullable Predicate<Object> failureTest;
@@ -66,7 +69,7 @@ final class RetryPolicy implements Policy {
     private final Environment environment;
     private final RetryMeters meters;
     /** Counts the retries that were denied as futile; null unless {@code pauseWhenFutile} is set. */
-    private final @Nullable Counter paused;
+    private final @Nullable Counter pausedRetries;
     /** Whether the method is intercepted, so that the policy follows the MicroProfile specification. */
     private final boolean intercepted;
 
@@ -97,8 +100,9 @@ final class RetryPolicy implements Policy {
         isClassLevel = !context.method().isOfMethod(Retry.class);
         annotationHash = isClassLevel ? retry.hashCode() : 0;
         exposesAttempt = retry.exposeAttempt();
-        settings = RetrySettings.of(
-                retry, context.method().mentions("Step") && context.method().annotation(Step.class) != null);
+        // The test by name spares other methods from loading the class Step.
+        boolean isStep = context.method().mentions("Step") && context.method().annotation(Step.class) != null;
+        settings = RetrySettings.of(retry, isStep);
         callNanos = Nanos.of(retry.callTimeout(), retry.callTimeoutUnit());
         calleeHash = (ToIntBiFunction<@Nullable Object, @Nullable Object>) options.get(RetryLinks.CALLEE_HASH);
         // The state that calls share.
@@ -112,7 +116,7 @@ final class RetryPolicy implements Policy {
                 : BudgetShare.of(
                         context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
         meters = new RetryMeters(context.meters());
-        paused = futileRetries == null ? null : RetryMeters.paused(context.meters());
+        pausedRetries = futileRetries == null ? null : RetryMeters.paused(context.meters());
         waits = new BackoffDelays(settings, Boolean.TRUE.equals(options.get(PolicyOptions.CAP_JITTER)));
         // The tests of an outcome.
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
@@ -235,11 +239,11 @@ final class RetryPolicy implements Policy {
     /** Returns whether a retry of a kind is paused, and counts it if so. */
     boolean pauses(Object kind) {
         if (futileRetries == null
-                || paused == null
+                || pausedRetries == null
                 || futileRetries.permits(kind, environment.clock().nanoTime())) {
             return false;
         }
-        paused.increment();
+        pausedRetries.increment();
         return true;
     }
 
@@ -299,13 +303,18 @@ final class RetryPolicy implements Policy {
         return resultTest != null;
     }
 
-    /** Returns whether the outcome of an attempt qualifies for a retry. */
+    /**
+     * Returns whether the outcome of an attempt qualifies for a retry. A result does if its verdict or
+     * {@link #resultTest} asks for one. A failure must pass every test: {@code retryOn} and {@code abortOn}, the
+     * predicates of the options, its verdict, and {@link RulesOutRetry}.
+     */
     boolean callsForRetry(Run run) throws Throwable {
         Throwable failure = run.failure();
         if (failure == null) {
             return run.verdict().repeat() != Repeat.NEVER
                     || (resultTest != null && resultTest.test(run.self(), run.value()));
         }
+        // A call that awaits a recovery outlasts an open breaker, even if retryOn does not list its rejection.
         boolean awaited = awaitsRecovery() && failure instanceof CircuitBreakerOpenException;
         if (!awaited && !run.classification().matches(matcher, failure)) {
             run.classification().logUnlisted(matcher, failure, run);
@@ -324,6 +333,7 @@ final class RetryPolicy implements Policy {
     private final class RulesOutRetry implements Predicate<Throwable> {
         @Override
         public boolean test(Throwable cause) {
+            // The first test spares an ordinary failure from loading the subclass.
             if (cause instanceof FaultToleranceException && cause instanceof OutcomeUnknownException) {
                 return true;
             }

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * change of owner creates a new version. The owner is held weakly.
  */
 class Frame extends AtomicLong {
+    /** The mask of the two bits that select the kind of state. */
     static final int STATUS = 3;
+
     static final int IDLE = 0;
     static final int WATCHED = 1;
     static final int BOUND = 2;
@@ -38,7 +40,10 @@ class Frame extends AtomicLong {
     private static final long serialVersionUID = 1;
     private static final WeakReference<@Nullable Thread> NOBODY = new WeakReference<>(null);
 
-    /** The number of calls that have timed out and have not ended yet. */
+    /**
+     * The number of calls that have timed out and have not ended yet. While it is 0, a watch need not search the frames
+     * to learn whether a thread is overdue.
+     */
     static final AtomicInteger OVERDUE = new AtomicInteger();
 
     private transient WeakReference<@Nullable Thread> owner = NOBODY;
@@ -73,19 +78,27 @@ class Frame extends AtomicLong {
         return (state & STATUS) == WATCHED;
     }
 
-    /** Begins a call in this frame. Returns false if the frame belongs to another thread, or is in use. */
+    /**
+     * Begins a call in this frame. Returns false if the frame belongs to another thread, or is in use.
+     *
+     * @param running the state during the call: its deadline, with {@link #WATCHED} or {@link #BOUND}
+     */
     final boolean begin(Thread me, long running) {
         long state = get();
         return isIdle(state) && owner.refersTo(me) && compareAndSet(state, running);
     }
 
-    final void begun(long nanos) {
+    final void recordStart(long nanos) {
         begun = nanos;
     }
 
     /** Ends the owner's call in this frame if it began after the call in {@code outer}. */
     final void endIfWithin(Frame outer) {
-        if (begun > outer.begun && !end() && hasFired()) {
+        if (begun <= outer.begun) {
+            return;
+        }
+        boolean endedInTime = end();
+        if (!endedInTime && hasFired()) {
             boolean ignored = endFired();
         }
     }

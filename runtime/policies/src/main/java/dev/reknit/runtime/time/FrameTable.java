@@ -9,7 +9,7 @@ import java.util.List;
  * thread itself, so any number of virtual threads can use the table, and each leaves behind only a reusable frame.
  *
  * <p>A {@link Frame} holds the deadline of one running call, so that the call can be timed out. The parameter
- * {@code running} is the encoded state that the frame has during that call.
+ * {@code runningState} is the encoded state that the frame has during that call.
  *
  * <p>A call first looks, within a few probes, for an idle frame of its own thread, and then for a frame without a
  * living owner. If it finds neither, the table doubles in size and the search is repeated. Once the table has reached
@@ -61,15 +61,15 @@ final class FrameTable {
     }
 
     /** Begins a call, and returns the index of its frame. */
-    int begin(Thread me, long running) {
+    int begin(Thread me, long runningState) {
         while (true) {
             Frame[] all = frames;
-            int at = beginInOwn(all, me, running);
+            int at = beginInOwn(all, me, runningState);
             if (at == NONE) {
-                at = beginInOrphaned(all, me, running);
+                at = beginInOrphaned(all, me, runningState);
             }
-            if (at == NONE && (all.length >= COMFORTABLE || isNested(all, me))) {
-                at = beginAnywhere(all, me, running);
+            if (at == NONE && (all.length >= COMFORTABLE || isDeeplyNested(all, me))) {
+                at = beginAnywhere(all, me, runningState);
             }
             if (at != NONE) {
                 return at;
@@ -78,12 +78,12 @@ final class FrameTable {
         }
     }
 
-    private static int beginInOwn(Frame[] all, Thread me, long running) {
+    private static int beginInOwn(Frame[] all, Thread me, long runningState) {
         int hash = hash(me);
         for (int size = all.length; size >= SMALLEST; size >>= 1) {
             for (int i = 0; i < PROBES; i++) {
                 int at = probe(hash, i, size);
-                if (all[at].begin(me, running)) {
+                if (all[at].begin(me, runningState)) {
                     return at;
                 }
             }
@@ -91,11 +91,11 @@ final class FrameTable {
         return NONE;
     }
 
-    private static int beginInOrphaned(Frame[] all, Thread me, long running) {
+    private static int beginInOrphaned(Frame[] all, Thread me, long runningState) {
         int hash = hash(me);
         for (int i = 0; i < PROBES; i++) {
             int at = probe(hash, i, all.length);
-            if (all[at].isOrphaned() && all[at].takeOver(me, running)) {
+            if (all[at].isOrphaned() && all[at].takeOver(me, runningState)) {
                 return at;
             }
         }
@@ -103,7 +103,7 @@ final class FrameTable {
     }
 
     /** Returns whether the thread's own nested calls occupy at least half of its probes. */
-    private static boolean isNested(Frame[] all, Thread me) {
+    private static boolean isDeeplyNested(Frame[] all, Thread me) {
         int hash = hash(me);
         int own = 0;
         for (int i = 0; i < PROBES; i++) {
@@ -114,12 +114,12 @@ final class FrameTable {
         return own >= PROBES / 2;
     }
 
-    private int beginAnywhere(Frame[] all, Thread me, long running) {
+    private int beginAnywhere(Frame[] all, Thread me, long runningState) {
         hasStrayFrames = true;
         int home = home(me, all.length);
         for (int i = 0; i < all.length; i++) {
             int at = (home + i) & (all.length - 1);
-            if (all[at].begin(me, running) || all[at].takeOver(me, running)) {
+            if (all[at].begin(me, runningState) || all[at].takeOver(me, runningState)) {
                 return at;
             }
         }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The task must be safe to repeat from any point. A periodic task therefore schedules its next run as its last step,
  * and not in a {@code finally} block, unless it uses {@link Daemons#reschedule}.
+ *
+ * <p>With a scheduler, {@link #scheduleRepetition} reports a failure and schedules the repetition. Without one, or if
+ * scheduling fails for lack of heap, {@link #run} loops, and {@link #attempt} pauses and reports on the same thread.
  */
 final class Supervisor implements Runnable, Scheduler.Cancellable {
     /** The pause after a failure. It is ten times as long if the task keeps failing. */
@@ -21,7 +24,10 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
     /** Schedules the repetitions; null if the thread waits for them. */
     private final @Nullable Scheduler scheduler;
 
-    /** Null once it is cancelled, or has run on a scheduler, so that the handle retains nothing. */
+    /**
+     * Null once nothing is left to run, so that the handle retains nothing: after a cancellation, a successful run on a
+     * scheduler, or the scheduler's shutdown.
+     */
     private volatile @Nullable Runnable task;
 
     private volatile Scheduler.@Nullable Cancellable timer;
@@ -45,7 +51,7 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
         Throwable failure = null;
         do {
             failure = attempt(failure);
-        } while (failure != null && !repeatsLater(failure));
+        } while (failure != null && !scheduleRepetition(failure));
         // A defect also reaches the scheduler. Virtual time records it, so that the test fails.
         if (failure instanceof RuntimeException defect) {
             throw defect;
@@ -77,7 +83,7 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
     }
 
     /** Schedules the repetition. Returns false if this thread has to wait for it instead. */
-    private boolean repeatsLater(Throwable failure) {
+    private boolean scheduleRepetition(Throwable failure) {
         if (scheduler == null) {
             return false;
         }

@@ -32,8 +32,11 @@ public final class SystemTime implements Clock, Scheduler {
 
     private volatile @Nullable Consumer<Throwable> failed;
 
-    /** Whether a call of {@link WorkerPool#relieve}, which adds threads if tasks are waiting, is scheduled. */
-    private final AtomicBoolean relieving = new AtomicBoolean();
+    /**
+     * Whether a <i>growth check</i> is scheduled: a call of {@link WorkerPool#relieve}, which adds threads if tasks are
+     * waiting.
+     */
+    private final AtomicBoolean isGrowthCheckScheduled = new AtomicBoolean();
 
     private SystemTime() {}
 
@@ -68,8 +71,9 @@ public final class SystemTime implements Clock, Scheduler {
         if (nanos <= 0) {
             FutureTask<?> now = new FutureTask<>(task, null);
             // If no thread is free, the task is queued, and the pool must check later whether it needs more threads.
-            if (!Workers.POOL.execute(now)) {
-                relieveIn(WorkerPool.PATIENCE_NANOS);
+            boolean hasThread = Workers.POOL.execute(now);
+            if (!hasThread) {
+                scheduleGrowthCheck(WorkerPool.PATIENCE_NANOS);
             }
             pending = now;
         } else {
@@ -106,6 +110,7 @@ public final class SystemTime implements Clock, Scheduler {
         }
     }
 
+    /** Changes the flag, and tells the timers and the watchdog, whose threads end or resume accordingly. */
     private static synchronized void setPaused(boolean now) {
         paused = now;
         Unloading.setStopped(now);
@@ -125,15 +130,18 @@ public final class SystemTime implements Clock, Scheduler {
         return Unloading.IS_POSSIBLE ? Math.min(nanos, PAUSE_CHECK_NANOS) : nanos;
     }
 
-    /** Passes a due task to the pool. Waits for heap if necessary, since nothing else would run the task. */
+    /**
+     * Passes a due task to the pool, with a growth check if no thread is free. Waits for heap if necessary, since
+     * nothing else would run the task.
+     */
     private void handOver(Runnable task) {
         boolean isQueued = false;
         while (true) {
             try {
-                // If memory ran out after the task was queued, only the scheduling of the relief is repeated.
+                // If memory ran out after the task was queued, only the growth check is scheduled again.
                 if (isQueued || !Workers.POOL.execute(task)) {
                     isQueued = true;
-                    relieveIn(WorkerPool.PATIENCE_NANOS);
+                    scheduleGrowthCheck(WorkerPool.PATIENCE_NANOS);
                 }
                 return;
             } catch (OutOfMemoryError exhausted) {
@@ -142,22 +150,22 @@ public final class SystemTime implements Clock, Scheduler {
         }
     }
 
-    private void relieveIn(long nanos) {
-        if (relieving.compareAndSet(false, true)) {
+    private void scheduleGrowthCheck(long nanos) {
+        if (isGrowthCheckScheduled.compareAndSet(false, true)) {
             try {
-                Timer.INSTANCE.schedule(Daemons.supervised(this::relieve), nanos, TimeUnit.NANOSECONDS);
+                Timer.INSTANCE.schedule(Daemons.supervised(this::checkGrowth), nanos, TimeUnit.NANOSECONDS);
             } catch (Error unscheduled) {
-                relieving.set(false);
+                isGrowthCheckScheduled.set(false);
                 throw unscheduled;
             }
         }
     }
 
-    private void relieve() {
-        relieving.set(false);
+    private void checkGrowth() {
+        isGrowthCheckScheduled.set(false);
         long again = Workers.POOL.relieve();
         if (again > 0) {
-            relieveIn(again);
+            scheduleGrowthCheck(again);
         }
     }
 

@@ -77,7 +77,7 @@ final class TimeoutWatchdog implements Watch {
             at = table.begin(me, running);
             frames = table.frames();
         }
-        frames[at].begun(now);
+        frames[at].recordStart(now);
         if (deadline < wakeUp && interrupts) {
             wake(deadline);
         }

@@ -46,7 +46,7 @@ public final class WorkerPool {
 
     private final String name;
     private final int coreSize;
-    private final int most;
+    private final int maxSize;
     private final IntConsumer exhausted;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -55,6 +55,11 @@ public final class WorkerPool {
     private final Condition arrival = lock.newCondition();
 
     private final Runnable worker = Daemons.supervised(this::work);
+
+    /**
+     * Runs {@link #release} until it succeeds. Locking can fail for lack of heap, and the thread would then never count
+     * as idle.
+     */
     private final Runnable releasing = Daemons.supervised(this::release);
 
     /** The number of tasks that {@link #waiting} holds without growing. */
@@ -84,14 +89,14 @@ public final class WorkerPool {
      *
      * @param name the prefix of the threads' names
      * @param coreSize the core size
-     * @param most the maximum size
+     * @param maxSize the maximum size
      * @param exhausted receives the number of threads if a task finds none and the pool cannot grow, at most once a
      *     minute; must not throw
      */
-    public WorkerPool(String name, int coreSize, int most, IntConsumer exhausted) {
+    public WorkerPool(String name, int coreSize, int maxSize, IntConsumer exhausted) {
         this.name = name;
-        this.coreSize = Math.min(coreSize, most);
-        this.most = most;
+        this.coreSize = Math.min(coreSize, maxSize);
+        this.maxSize = maxSize;
         this.exhausted = exhausted;
     }
 
@@ -163,7 +168,7 @@ public final class WorkerPool {
             } else if (waiting.size() / progress > MAX_DRAIN_INTERVALS) {
                 more = coreSize;
             }
-            allHaveThreads = startThreads(Math.min(most, threads + more));
+            allHaveThreads = startThreads(Math.min(maxSize, threads + more));
             shortage = allHaveThreads ? NOTHING : shortage();
         } finally {
             lock.unlock();
@@ -206,7 +211,7 @@ public final class WorkerPool {
     /** Returns the number of threads if exhaustion is to be reported now, and otherwise {@link #NOTHING}. */
     private int shortage() {
         long now = System.nanoTime();
-        boolean canGrow = threads < most && !refused;
+        boolean canGrow = threads < maxSize && !refused;
         if (canGrow || now - reportedNanos < REPORT_GAP_NANOS) {
             return NOTHING;
         }
@@ -279,6 +284,10 @@ public final class WorkerPool {
         }
     }
 
+    /**
+     * Waits for a task, and returns the idle time that is left. That is 0 during a {@linkplain SystemTime#pause pause}
+     * of the runtime, so that idle threads end; the wait is kept short enough to notice one.
+     */
     private long await(long nanos) {
         try {
             long wait = SystemTime.idleWait(nanos);

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * in a stage that fails at the deadline.
  */
 final class StageLayer implements Layer {
+    /** Replaced for each attempt, because a {@code callTimeout} may shorten the limit. */
     private TimeoutPolicy policy;
+
     private final Run run;
     private Deadline deadline = Deadline.NONE;
 
@@ -24,8 +26,9 @@ final class StageLayer implements Layer {
     private boolean late;
 
     /**
-     * Creates the layer, and takes over the deadline from the watch, because the caller's thread returns before the
-     * call completes.
+     * Creates the layer. A positive ticket means that the fast path has registered the first attempt's deadline on the
+     * caller's thread, in the policy's {@code Watch}. The layer takes that deadline over, because the thread returns
+     * before the call completes.
      */
     StageLayer(TimeoutPolicy policy, Run run, long ticket) {
         this.policy = policy;
@@ -57,6 +60,7 @@ final class StageLayer implements Layer {
     public CompletionStage<?> started(CompletionStage<?> stage) {
         boolean isComplete = stage instanceof CompletableFuture<?> future && future.isDone();
         if (!isComplete) {
+            // MicroProfile specifies that an execution keeps its bulkhead permit until it ends, even if cancelled.
             return new Timed(
                     stage,
                     () -> timeUp(stage),
@@ -75,7 +79,11 @@ final class StageLayer implements Layer {
         return stage;
     }
 
-    /** Returns whether a late result fails the call. It does for deferred work, but a completed future is kept. */
+    /**
+     * Returns whether a stage that was complete only after the deadline fails the call. It does if the work is
+     * deferred, as with a publisher. A method that returns a future and blocks instead keeps its result, and is only
+     * reported.
+     */
     private boolean failsIfLate() {
         return run.method().deferred() != null && !(run.method().deferred() instanceof FutureInterface);
     }
@@ -93,7 +101,7 @@ final class StageLayer implements Layer {
         return PASS;
     }
 
-    /** Records the attempt as ended when the caller cancels it, unless it has already timed out. */
+    /** Counts a cancelled attempt as one that has not timed out, unless its deadline came first. */
     @Override
     public @Nullable Runnable abandoned() {
         endAttempt();

@@ -48,10 +48,13 @@ final class TimeoutPolicy implements Policy {
     private final TimeoutMode mode;
     private final boolean asynchronous;
     /** Whether the method is atomic or journaled, so that a late result always counts as a success. */
-    private final boolean keepsLateResults;
+    private final boolean alwaysKeepsLateResult;
 
-    /** The method, if its late result is kept when the attempt has changed state; otherwise null. */
-    private final @Nullable GuardedMethod keepsLateResultIfChanged;
+    /**
+     * The method, to ask {@link KeptChanges} whether a late attempt has changed state; null if late results are
+     * discarded.
+     */
+    private final @Nullable GuardedMethod methodForLateResults;
 
     private final Watch watch;
     /** Runs blocking attempts off the caller's thread; null in the mode {@code INTERRUPT}. */
@@ -80,9 +83,9 @@ final class TimeoutPolicy implements Policy {
         if (mode != TimeoutMode.INTERRUPT && !asynchronous && context.method() instanceof GuardedMethod woven) {
             checkOtherThread(woven);
         }
-        keepsLateResults = context.method() instanceof GuardedMethod woven
+        alwaysKeepsLateResult = context.method() instanceof GuardedMethod woven
                 && (woven.annotation(Atomic.class) != null || woven.annotation(Journaled.class) != null);
-        keepsLateResultIfChanged = context.method() instanceof GuardedMethod woven
+        methodForLateResults = context.method() instanceof GuardedMethod woven
                         && !Boolean.TRUE.equals(options.get(PolicyOptions.DISCARD_LATE_RESULT))
                 ? woven
                 : null;
@@ -96,12 +99,13 @@ final class TimeoutPolicy implements Policy {
     /** Copies a policy, and shortens its limit to the time that is left of the call. */
     private TimeoutPolicy(TimeoutPolicy full, long leftNanos, ToLongFunction<Run> callNanosLeft) {
         this.callNanosLeft = callNanosLeft;
+        // The callTimeout decides if it already did, if attempts have no limit of their own, or if it ends sooner.
         endsCall = full.endsCall || full.nanos == 0 || leftNanos <= full.nanos;
         nanos = endsCall ? Math.max(1, leftNanos) : full.nanos;
         mode = full.mode;
         asynchronous = full.asynchronous;
-        keepsLateResults = full.keepsLateResults;
-        keepsLateResultIfChanged = full.keepsLateResultIfChanged;
+        alwaysKeepsLateResult = full.alwaysKeepsLateResult;
+        methodForLateResults = full.methodForLateResults;
         watch = full.watch;
         threads = full.threads;
         meters = full.meters;
@@ -200,15 +204,14 @@ final class TimeoutPolicy implements Policy {
      * early at the interrupt, so its first such result is reported.
      */
     boolean keepsLateResult(Run run) {
-        if (keepsLateResults) {
+        if (alwaysKeepsLateResult) {
             return true;
         }
-        if (keepsLateResultIfChanged == null
-                || !KeptChanges.areOf(keepsLateResultIfChanged.method(), run.arguments())) {
+        if (methodForLateResults == null || !KeptChanges.areOf(methodForLateResults.method(), run.arguments())) {
             return false;
         }
-        if (isFirstLateReturn()) {
-            context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(keepsLateResultIfChanged.site()));
+        if (claimLateReport()) {
+            context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(methodForLateResults.site()));
         }
         return true;
     }
@@ -234,7 +237,7 @@ final class TimeoutPolicy implements Policy {
 
     /** Reports, once for each method, that it has blocked beyond the timeout and then returned a completed stage. */
     void returnedLate() {
-        if (!context.method().isIntercepted() && isFirstLateReturn()) {
+        if (!context.method().isIntercepted() && claimLateReport()) {
             context.environment()
                     .publish(new PolicyWithoutEffect(
                             context.method().site(),
@@ -245,7 +248,11 @@ final class TimeoutPolicy implements Policy {
         }
     }
 
-    private boolean isFirstLateReturn() {
+    /**
+     * Returns true only the first time for a method. The two reports of late results share this flag, since one is for
+     * blocking methods and the other for asynchronous ones.
+     */
+    private boolean claimLateReport() {
         return !context.state(LateReturn.class, () -> new LateReturn(new AtomicBoolean()))
                 .reported
                 .getAndSet(true);
