@@ -150,7 +150,7 @@ final class GradientLimit {
     boolean ended(long begun, long now, int running, boolean failed) {
         long took = now - begun;
         // The concurrency is known only when an attempt ends. It is assumed to have held since the previous end, but
-        // not before this attempt began, since the system may have been idle then.
+        // not before this attempt began.
         busyNanos += (double) running * Math.min(took, now - lastEndNanos);
         endedNanos += took;
         lastEndNanos = now;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * so that instances that share that store also share their locks. Otherwise it uses a folder that is not subject to the
  * cleanup of temporary files.
  *
- * <p>In both cases, each lock is also taken in the temporary folder. Earlier versions lock only there, and it is the
- * only place that all of a user's processes on a machine share, whichever store they have chosen.
+ * <p>In both cases, each lock is also taken in the temporary folder, if that is usable. Earlier versions lock only
+ * there, and it is the only place that all of a user's processes on a machine share, whichever store they have chosen.
  */
 final class DefaultLocation {
     /** Orders store names deterministically, because every instance must choose the same store. */

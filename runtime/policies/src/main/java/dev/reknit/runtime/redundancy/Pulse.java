@@ -58,7 +58,7 @@ final class Pulse {
         awaitsResult = false;
         failures = 0;
         successes++;
-        // Each round calls judge, so a missed round means that this process, and not the instance, has paused.
+        // With phi set, each round that probes the instance first calls judge.
         boolean hasMissedRound = now - judgedAt > 2 * plan.intervalNanos();
         if (wasOutage || hasMissedRound) {
             // Exclude this gap from the statistics, because it would delay the detection of the next failure.

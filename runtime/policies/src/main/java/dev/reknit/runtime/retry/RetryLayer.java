@@ -136,7 +136,7 @@ final class RetryLayer implements Layer, LongSupplier {
         recordRetry(wait);
         if (step != null) {
             step.retryAfter(wait, run.failure());
-            // The step has recorded the delay durably, so this layer adds none.
+            // The step itself waits for the next attempt, or suspends the run, so this layer adds no delay.
             return 0;
         }
         return wait;

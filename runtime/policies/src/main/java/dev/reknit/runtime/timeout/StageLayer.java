@@ -60,7 +60,7 @@ final class StageLayer implements Layer {
     public CompletionStage<?> started(CompletionStage<?> stage) {
         boolean isComplete = stage instanceof CompletableFuture<?> future && future.isDone();
         if (!isComplete) {
-            // MicroProfile specifies that an execution keeps its bulkhead permit until it ends, even if cancelled.
+            // A cancelled attempt of an intercepted (MicroProfile) method keeps its bulkhead permit until it ends.
             return new Timed(
                     stage,
                     () -> timeUp(stage),
