@@ -28,16 +28,16 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     private int length;
 
     /** Whether the table has grown since a rollback last reported it as oversized. */
-    private boolean grown;
+    private boolean hasGrown;
 
-    /** Whether a key was added or restored. {@link BinOrder} takes this flag to decide on saving the whole table. */
+    /** Whether an insertion may have changed the order within a bin since the last {@link #takeAdded}. */
     private boolean anyAdded;
 
     /** Whether another version of Java would have chosen a different table length. */
     private boolean sizedByVersion;
 
     /** Whether the order was found to be reproducible, and no key has been added since. */
-    private boolean steady;
+    private boolean isKnownSteady;
 
     HashTableLog() {
         hasDefaultLoad = true;
@@ -74,8 +74,8 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Like {@link #reportWrite}, after an operation that may have added an entry. A resize moves all entries, and a
-     * concurrent checkpoint may miss any of them, so the whole table is reported then.
+     * Notifies the keeper of a write outside a scope, after an operation that may have added an entry. A resize moves
+     * all entries, and a concurrent checkpoint may miss any of them, so the whole table is reported then.
      *
      * @param log null outside a scope
      */
@@ -97,17 +97,18 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     private void setLength(int newLength) {
-        grown |= TableLength.differs(length, newLength);
+        hasGrown |= TableLength.differs(length, newLength);
         length = newLength;
-        steady = false;
+        isKnownSteady = false;
     }
 
-    /** Returns whether the size has crossed the threshold of any power-of-two table length. */
+    /** Returns whether a table of any length would have been resized between these two sizes. */
     final boolean mayHaveGrown(int oldSize, int newSize) {
         if (newSize <= oldSize) {
             return false;
         }
-        // With the default load factor, the thresholds are 1, and 3 times a power of two.
+        // A table grows when its size exceeds a threshold. With the default load factor, those are 1, 3, 6, 12, 24
+        // and so on. So it may have grown if the old size was at most the highest threshold below the new size.
         int highestThresholdBelow = 3 * Integer.highestOneBit((newSize - 1) / 3);
         return !hasDefaultLoad || oldSize <= 1 || oldSize <= highestThresholdBelow;
     }
@@ -121,7 +122,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         return newSize > oldSize && !TableLength.hasRoom(length, newSize);
     }
 
-    /** Returns, and resets, whether a key was added. */
+    /** Returns, and resets, whether a key was added. If so, {@link BinOrder} has a small table saved as a whole. */
     final boolean takeAdded() {
         boolean any = anyAdded;
         if (any) {
@@ -132,16 +133,19 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
 
     // ---- iteration
 
-    /** Returns whether a process that loads the table from a store iterates in the same order. */
+    /**
+     * Returns whether the order is <i>steady</i>: the same in a process that loads the table.  Caches a positive
+     * result.
+     */
     @Override
     final boolean hasSteadyOrder() {
-        if (steady || count() <= 1) {
+        if (isKnownSteady || count() <= 1) {
             return true;
         }
-        steady = !sizedByVersion
+        isKnownSteady = !sizedByVersion
                 && count() <= BinOrder.MAX_ENTRIES
                 && IterationOrder.isSteady(Arrays.asList(keys()), Math.abs(tableLength()));
-        return steady;
+        return isKnownSteady;
     }
 
     // ---- rollback
@@ -150,8 +154,8 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     @Override
     final void undoInsertion(@Nullable Object key) {
         remove(key);
-        if (grown && isSmallAndOversized()) { // A replay would not have grown the table.
-            grown = false;
+        if (hasGrown && isSmallAndOversized()) { // A replay would not have grown the table.
+            hasGrown = false;
             Keeper.reordered(collection());
         }
     }
@@ -166,7 +170,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     final void restoreEntry(@Nullable K key, @Nullable V value) {
         int oldSize = count();
         put(key, value);
-        steady = false;
+        isKnownSteady = false;
         // A restored value moves nothing, a single entry has only one order, and a large table is never steady.
         if (count() > oldSize && oldSize > 0 && oldSize < BinOrder.MAX_ENTRIES) {
             anyAdded = true;

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Links are updated as in the JDK, so that {@code forEach} behaves the same if its action changes the map.
  *
- * <p>The index of each change is reported to the <i>recorder</i> ({@link SpliceRecorder}), so that a store can save
- * only the changed ranges.
+ * <p>Each change is reported to the <i>recorder</i> ({@link SpliceRecorder}) as a <i>splice</i>: its index in the list,
+ * and the numbers of entries removed and added there. So a store can save only the changed ranges.
  *
- * <p>Links do not know their indexes. Those of the head and the tail are obvious; for any other, a {@link LinkIndex} is
- * built on demand, and is then updated with each change. If an index cannot be found cheaply, the recorder is
- * invalidated, and the store compares all entries instead.
+ * <p>Links do not know their indexes. Those of the head and the tail are obvious; any other is looked up in the
+ * {@code linkIndex}, which is built on demand, and is then updated with each change. If an index cannot be found
+ * cheaply, the recorder is invalidated, and the store compares all entries instead.
  *
  * <p>Each mutator logs first, then changes the table, and then calls {@code reportWrite}, which notifies the keeper if
  * no scope is open. If a key's hash code may change, {@code logsByKeyElseCopy} copies the whole collection and returns
@@ -43,7 +43,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** The number of structural modifications. */
     private int modCount;
 
-    /** Finds the index of each entry; null until the recorder first needs the position of an entry in the middle. */
+    /** Finds the index of each entry; null until the recorder first needs that of an entry in the middle. */
     private @Nullable LinkIndex linkIndex;
 
     /**
@@ -75,8 +75,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     /** Throws {@link ConcurrentModificationException} if the table was structurally modified since the given count. */
-    void checkUnchangedSince(int before) {
-        if (modCount != before) {
+    void checkUnchangedSince(int expectedModCount) {
+        if (modCount != expectedModCount) {
             throw new ConcurrentModificationException();
         }
     }
@@ -101,11 +101,11 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void forEach(Consumer<? super Link<K, V>> action, boolean backwards) {
-        int before = modCount;
+        int expectedModCount = modCount;
         for (Link<K, V> each = backwards ? tail : head; each != null; each = backwards ? each.before : each.after) {
             action.accept(each);
         }
-        checkUnchangedSince(before);
+        checkUnchangedSince(expectedModCount);
     }
 
     <T extends @Nullable Object> Iterator<T> iterator(Function<Link<K, V>, T> of, boolean backwards) {
@@ -129,7 +129,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             table.remove(key); // A failed resize leaves the key in the table.
             throw failure;
         }
-        link(link, successor);
+        linkBefore(link, successor);
         modCount++;
         reportWrite(key, log);
     }
@@ -153,7 +153,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (link != successor && link.after != successor) {
             UndoLog log = saveIfInScope(link);
             unlink(link);
-            link(link, successor);
+            linkBefore(link, successor);
             modCount++;
             reportWrite(link.key, log);
         }
@@ -230,7 +230,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Restores an entry's value and position. The table may meanwhile have other links for the same keys. */
     void restore(Link<K, V> link, V value, @Nullable Link<K, V> successor) {
-        link.value = value;
+        link.value = value; // Even if it is no longer in the table, the application may hold it as a Map.Entry.
         Link<K, V> present = table.get(link.key);
         if (present == null) {
             table.put(link.key, link);
@@ -242,13 +242,13 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         boolean isInPlace = present.after == next && (next != null || tail == present);
         if (!isInPlace) {
             unlink(present);
-            link(present, next);
+            linkBefore(present, next);
             modCount++;
         }
         reportValueSplice(present);
     }
 
-    /** Removes a key if it is present. */
+    /** Removes a key if it is present, without logging that. */
     void drop(K key) {
         Link<K, V> link = table.get(key);
         if (link != null) {
@@ -267,13 +267,14 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     // ---- the list
 
+    /** Removes an entry from the table and the list, without logging that. */
     private void drop(Link<K, V> link) {
         table.remove(link.key);
         unlink(link);
         modCount++;
     }
 
-    private void link(Link<K, V> link, @Nullable Link<K, V> successor) {
+    private void linkBefore(Link<K, V> link, @Nullable Link<K, V> successor) {
         Link<K, V> before = successor == null ? tail : successor.before;
         link.before = before;
         link.after = successor;
@@ -325,13 +326,16 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         int at = UNKNOWN_INDEX;
         try {
-            if (to.canRecord() && updateLinkIndex(link, added - removed)) {
-                // Use the recorder's size: in the middle of a move, the table still counts the unlinked entry.
-                int sizeAfterChange = to.size() + added - removed;
-                at = indexOf(nowAtIndex, sizeAfterChange);
+            if (to.canRecord()) {
+                int growth = added - removed;
+                boolean isCheapToLocate = updateLinkIndex(link, growth);
+                if (isCheapToLocate) {
+                    // Use the recorder's size: in the middle of a move, the table still counts the unlinked entry.
+                    at = indexOf(nowAtIndex, to.size() + growth);
+                }
             }
         } catch (RuntimeException | VirtualMachineError unindexed) {
-            // Out of memory for the index, or another thread interfered. The store then compares the entries instead.
+            // Out of memory for the linkIndex, or another thread interfered. The store then compares the entries.
         }
         if (at < 0) {
             reportChangeAtUnknownIndex();
@@ -341,9 +345,10 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     /**
-     * Adds an entry to the index if {@code growth} is 1, and removes it if that is -1. If this fails, as when no slot
-     * is free, the index is discarded. Returns whether the change can still be located without rebuilding a discarded
-     * index, which is so at the head and the tail.
+     * Adds an entry to the {@code linkIndex} if {@code growth} is 1, and removes it if that is -1. If this fails, as
+     * when no slot is free, the {@code linkIndex} is discarded.
+     *
+     * @return false if it was discarded just now, and the entry is neither the head nor the tail
      */
     private boolean updateLinkIndex(Link<K, V> link, int growth) {
         LinkIndex known = linkIndex;
@@ -396,7 +401,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
     }
 
-    /** Needs no index for a range at the head or the tail. */
+    /** Needs no {@code linkIndex} for a range at the head or the tail. */
     private @Nullable Link<?, ?> firstOfRange(int from, int count) {
         if (from == 0) {
             return head;

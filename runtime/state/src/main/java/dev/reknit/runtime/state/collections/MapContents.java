@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * flags for these conditions. The {@code trackReturned} methods test them on each read. A change within a scope is
  * logged beforehand, which is not done here; one outside of scopes is passed to {@link #reportWrite} afterwards. A
  * {@code log} parameter is null outside of scopes.
+ *
+ * <p>The <i>keeper</i> tracks the changes of the durable object that contains the map. A <i>replayable</i> call is a
+ * journaled call that recovery runs again; {@link UndoLog#repeatable} returns null outside such a call.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
 
@@ -43,9 +46,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private boolean unstable;
 
     /**
-     * Whether a record of immutable values that {@link #hasStableHash} rejects has been inserted. Such a key never
-     * moves, so it is normally logged by key. Replayable ("repeatable") calls still copy the whole collection, as
-     * earlier releases did, because a replay must produce the undo entries whose hash those releases stored.
+     * Whether a key has been inserted that counts as unstable only in a replayable call: a record of immutable values
+     * that {@link #hasStableHash} rejects. Its hash code never changes, but earlier releases copied the whole map for
+     * it, and a replay must produce the undo entries whose hash they stored.
      */
     private boolean unstableIfReplayable;
 
@@ -120,14 +123,15 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private void classifyKey(@Nullable Object key) {
         if (key != null && key.getClass() != lastPlainKeyClass) {
             boolean stable = hasStableHash(key);
-            boolean copied = CopyRules.isCopied(key);
-            if (stable && !copied) {
+            boolean untracked = CopyRules.isCopied(key);
+            if (stable && !untracked) {
                 lastPlainKeyClass = key.getClass();
             } else {
+                // A record of values cannot change, so it sets neither of the two ordinary flags for keys.
                 boolean isValueRecord = !stable && KeyTypes.isRecordOfValues(key);
                 unstableIfReplayable |= isValueRecord;
                 unstable |= !stable && !isValueRecord;
-                untrackedKeys |= copied && !isValueRecord;
+                untrackedKeys |= untracked && !isValueRecord;
                 tracksReturned = true;
             }
         }
@@ -230,12 +234,13 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 copyForRollback(object, log);
                 Keeper.reading(collection(), object); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.handingOut(collection(), object);
+                Keeper.handingOut(collection(), object); // Notifies the keeper if the object is untracked.
             }
         }
         return object;
     }
 
+    /** The caller may change an unstable key that it has read, so even a read copies a map with such keys. */
     private void copyForRollback(@Nullable Object object, UndoLog log) {
         if (hasUnstableKeys()) {
             copyWholeMap(log);

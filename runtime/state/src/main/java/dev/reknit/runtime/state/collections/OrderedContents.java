@@ -31,9 +31,9 @@ abstract class OrderedContents<K> extends SpliceSource {
     private boolean unstable;
 
     /**
-     * Whether a key that is stable only by {@link #keepsItsPlace} has been inserted. Such a key never moves, so it is
-     * normally logged by key. Replayable ("repeatable") calls still copy the whole collection, as earlier releases did,
-     * because a replay must produce the undo entries whose hash those releases stored.
+     * Whether a key has been inserted that counts as unstable only in a call that recovery replays, where
+     * {@link UndoLog#repeatable} is not null. Such a key {@link #keepsItsPlace}, but earlier releases copied the whole
+     * collection for it, and a replay must produce the undo entries whose hash they stored.
      */
     private boolean unstableIfReplayable;
 
@@ -41,7 +41,7 @@ abstract class OrderedContents<K> extends SpliceSource {
      * Whether reads need tracking: a value is untracked, or one of the flags above is set. A caller may change an
      * unstable key that it has read, so the collection must be copied before that.
      */
-    private boolean mayHoldUntracked;
+    private boolean tracksReturned;
 
     /** A one-entry cache: the last class of a key that was found to be stable. */
     private @Nullable Class<?> lastStableKeyClass;
@@ -76,10 +76,10 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Returns the number of keys. */
     abstract int size();
 
-    /** Notes that the ordering itself is mutable. */
+    /** Notes that the order of the keys may change, because a key or the comparator is mutable. */
     final void noteUnstableOrder() {
         unstable = true;
-        mayHoldUntracked = true;
+        tracksReturned = true;
     }
 
     /** Returns whether a key that {@link CopyRules#isStable} rejects nevertheless keeps its position here. */
@@ -94,21 +94,23 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Classifies a key before it is inserted. The first unstable key makes an open scope copy the collection. */
     final void noteKey(K key, @Nullable UndoLog log) {
         UndoLog.given(key); // Recorded if recovery will replay the running call.
-        if (!unstable && key != null && key.getClass() != lastStableKeyClass) {
-            if (CopyRules.isStable(key)) {
-                lastStableKeyClass = key.getClass();
-            } else if (keepsItsPlace(key)) {
-                if (!unstableIfReplayable && log != null && UndoLog.repeatable() != null) {
-                    log.copy(collection);
-                }
-                unstableIfReplayable = true;
-                mayHoldUntracked = true;
-            } else {
-                if (log != null) {
-                    log.copy(collection);
-                }
-                noteUnstableOrder();
+        if (unstable || key == null || key.getClass() == lastStableKeyClass) {
+            return; // The key cannot change any flag.
+        }
+        if (CopyRules.isStable(key)) {
+            lastStableKeyClass = key.getClass();
+        } else if (keepsItsPlace(key)) {
+            // For a replayable call, this is the first unstable key.
+            if (!unstableIfReplayable && log != null && UndoLog.repeatable() != null) {
+                log.copy(collection);
             }
+            unstableIfReplayable = true;
+            tracksReturned = true;
+        } else {
+            if (log != null) {
+                log.copy(collection);
+            }
+            noteUnstableOrder();
         }
     }
 
@@ -138,9 +140,9 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Classifies an inserted value. Must be called before the value is returned to anyone. */
     final void noteValue(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
-        if (!mayHoldUntracked && value != null && value.getClass() != lastPlainValueClass) {
+        if (!tracksReturned && value != null && value.getClass() != lastPlainValueClass) {
             if (CopyRules.isCopied(value)) {
-                mayHoldUntracked = true;
+                tracksReturned = true;
             } else {
                 lastPlainValueClass = value.getClass();
             }
@@ -176,13 +178,13 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Returns whether returning a key or value may need a copy or a report. */
     final boolean mayHoldUntracked() {
-        return mayHoldUntracked;
+        return tracksReturned;
     }
 
     /** Copies or reports an object that is about to be returned, and returns it. Accepts null. */
     @SuppressWarnings("NullAway")
     final <T> T trackReturned(@Nullable T object) {
-        if (mayHoldUntracked) {
+        if (tracksReturned) {
             copyOrReport(object);
         }
         return object;
@@ -190,16 +192,16 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Like {@link #trackReturned}, for the key and value of an entry snapshot. */
     final <T extends Map.@Nullable Entry<?, ?>> T trackReturnedEntry(T entry) {
-        if (mayHoldUntracked && entry != null) {
+        if (tracksReturned && entry != null) {
             copyOrReport(entry.getKey());
             copyOrReport(entry.getValue());
         }
         return entry;
     }
 
-    /** Like {@link #trackReturned}, for objects that are about to be exposed in bulk. */
+    /** Like {@link #trackReturned}, in bulk. Outside a scope, only a marked collection can have a keeper to notify. */
     final void trackAllReturned(Iterable<?> objects) {
-        if (mayHoldUntracked && (UndoLog.current() != null || collection.reknit$mark() != 0)) {
+        if (tracksReturned && (UndoLog.current() != null || collection.reknit$mark() != 0)) {
             objects.forEach(this::copyOrReport);
         }
     }
@@ -207,11 +209,13 @@ abstract class OrderedContents<K> extends SpliceSource {
     private void copyOrReport(@Nullable Object object) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            logsByKeyElseCopy(log); // Called only for the copy.
+            if (hasUnstableKeys()) {
+                log.copy(collection);
+            }
             UndoLog.reach(object, log); // Copies it for a rollback, if it is untracked.
             Keeper.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
         } else {
-            Keeper.handingOut(collection, object);
+            Keeper.handingOut(collection, object); // Notifies the keeper if the object is untracked.
         }
     }
 

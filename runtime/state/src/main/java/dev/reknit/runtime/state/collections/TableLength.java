@@ -8,8 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Models the table length of a {@link java.util.HashMap}, which the map does not expose. The iteration order depends on
- * it, so a map that is loaded from a store needs a table of the same length. A length of 0 means that the map has no
- * table yet; a negative length was requested, but is not yet allocated. Only the default load factor is modelled.
+ * it, so a map that is loaded from a store needs a table of the same length. A <i>length</i> is one of:
+ *
+ * <ul>
+ *   <li>A power of two: the length of the allocated table.
+ *   <li>0: there is no table yet, and the first insertion allocates one of the default length.
+ *   <li>A negated power of two: there is no table yet, but the constructor has requested this length.
+ *   <li>{@code UNKNOWN}: the map has another load factor than the default, which is not modelled.
+ * </ul>
  *
  * <p>A tracked map or set holds its length as an {@code int}, which passes through these steps:
  *
@@ -134,7 +140,7 @@ public final class TableLength {
                 : size;
     }
 
-    /** Returns 3/8 of the length, rounded up. Its capacity is just over half the length, which HashMap rounds up. */
+    /** Returns 3/8 of the length. {@link #capacity} makes that just over half, which HashMap rounds up again. */
     private static int expectedSize(int length, int size) {
         if (length == UNKNOWN) {
             return size;
@@ -152,7 +158,8 @@ public final class TableLength {
 
     /**
      * Gives an empty collection the table length for a stored {@linkplain #expected expected size}. A map's table is
-     * allocated at once, since {@code putAll} would choose a different length.
+     * allocated in any case, since {@code putAll} would choose another length for a map without a table. A set has no
+     * such method, so it is grown only if its table is too short.
      */
     public static void restore(Object collection, int expected) {
         if (expected == 0) {

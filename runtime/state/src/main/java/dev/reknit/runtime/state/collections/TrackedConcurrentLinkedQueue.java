@@ -45,7 +45,9 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private final transient Elements elements = new Elements(this);
 
+    /** Makes all changes to the deque, which this class only reads. */
     private final transient ConcurrentNodes<E> nodes = new ConcurrentNodes<>(this);
+
     private final transient ConcurrentLinkedDeque<E> deque = nodes.deque;
 
     /** Creates an empty queue. */
@@ -112,19 +114,19 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public Iterator<E> iterator() {
-        Iterator<E> under = deque.iterator();
+        Iterator<E> dequeIterator = deque.iterator();
         return new Iterator<>() {
             private @Nullable E last;
             private int index = -1;
 
             @Override
             public boolean hasNext() {
-                return under.hasNext();
+                return dequeIterator.hasNext();
             }
 
             @Override
             public E next() {
-                E next = elements.trackReturned(under.next());
+                E next = elements.trackReturned(dequeIterator.next());
                 last = next;
                 index++;
                 return next;
@@ -139,8 +141,9 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                 last = null;
                 UndoLog log = UndoLog.current();
                 if (log == null) {
-                    nodes.change(all -> {
-                        under.remove(); // This iterator belongs to the deque that is passed.
+                    // change() only records that the deque changes; the iterator already refers to it.
+                    nodes.change(unused -> {
+                        dequeIterator.remove();
                         return true;
                     });
                     reportWrite();
@@ -199,13 +202,13 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public @Nullable E poll() {
-        // A queue with a mark may be part of a durable object, whose keeper must be notified of the head while that is
-        // still in the queue; peek() does so. Any other queue tracks only the element that it has polled. Another
-        // thread may take the head first, and a rollback would then undo that thread's changes to the element.
-        E peeked = mark == 0 ? null : peek();
+        // The keeper of a durable object must be notified of the head while that is still in the queue; peek() does so.
+        // Other queues do not peek, since that copies the head: if another thread then polled it first, a rollback
+        // would undo that thread's changes to it.
+        boolean mayBeInDurableObject = mark != 0;
+        E trackedHead = mayBeInDurableObject ? peek() : null;
         E polled = removeHead();
-        // peek() has tracked its element already.
-        return polled == null || polled == peeked ? polled : elements.trackReturned(polled);
+        return polled == null || polled == trackedHead ? polled : elements.trackReturned(polled);
     }
 
     private @Nullable E removeHead() {
@@ -239,8 +242,12 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         for (E each : this) {
             if (!o.equals(each)) {
                 index++;
-            } else if (Change.logged(this, new Taken(nodes), log).take(each, index)) {
-                return true;
+            } else {
+                Taken change = Change.logged(this, new Taken(nodes), log);
+                boolean isTaken = change.take(each, index);
+                if (isTaken) {
+                    return true;
+                }
             }
         }
         return false;

@@ -27,10 +27,17 @@ import org.jspecify.annotations.Nullable;
  * superclass's lock or from the result of its method. Undoing it preserves the changes that other threads have made
  * meanwhile.
  *
- * <p>The superclass's lock is inaccessible, so an old element that is read before a change may be stale. Within a
- * scope, a mutator therefore first logs an incomplete entry, such as one whose array {@code before} is unset. It
- * then calls the superclass, fills in the entry from the result, and sets its flag {@code done}, without which a
- * rollback skips it. Outside of scopes, it notifies the keeper instead.
+ * <p>The superclass's lock is inaccessible, so an old element that is read before a change may be stale. Only the
+ * superclass can tell what it has replaced. Within a scope, a mutator therefore takes three steps:
+ *
+ * <ol>
+ *   <li>It logs an entry that still lacks the old elements.
+ *   <li>It calls the superclass, and fills in the old elements from the result.
+ *   <li>It sets the entry's flag {@code done}, without which a rollback skips the entry.
+ * </ol>
+ *
+ * <p>Outside of scopes, it notifies the keeper instead. A mutator that returns old elements, or passes them to a
+ * function, first calls {@link #trackAllElements}, because it cannot know in advance which ones those are.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -41,7 +48,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     private transient volatile long mark;
 
     /** The set that stores its elements in this list; null if the list is used on its own. */
-    transient @Nullable TrackedCopyOnWriteArraySet<E> set;
+    transient @Nullable TrackedCopyOnWriteArraySet<E> enclosingSet;
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -160,7 +167,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             reportWrite();
             return old;
         }
-        @Nullable Object[] before = new @Nullable Object[1];
+        @Nullable Object[] before = new @Nullable Object[1]; // The entry sees the later write to this array.
         Splice change = Change.logged(
                 owner(), new Splice(this, index, Arrays.asList(before), Collections.singletonList(element)), log);
         E old = super.set(index, element);
@@ -174,7 +181,8 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         elements.noteAdded(element);
         Splice change = logInsertion(size(), element);
         super.add(element);
-        return complete(change);
+        complete(change);
+        return true;
     }
 
     @Override
@@ -189,7 +197,11 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public boolean addIfAbsent(E element) {
         elements.noteAdded(element);
         Splice change = logInsertion(size(), element);
-        return super.addIfAbsent(element) && complete(change);
+        boolean isAdded = super.addIfAbsent(element);
+        if (isAdded) {
+            complete(change);
+        }
+        return isAdded;
     }
 
     /** Logs an insertion that is about to be made; returns null outside a scope. */
@@ -200,14 +212,13 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
                 : Change.logged(owner(), new Splice(this, index, List.of(), Arrays.asList(added)), log);
     }
 
-    /** Completes a logged change, or notifies the keeper if there is none. Always returns true. */
-    private boolean complete(@Nullable Change change) {
+    /** Marks the entry of an insertion as done. Outside a scope, where there is none, it notifies the keeper. */
+    private void complete(@Nullable Change change) {
         if (change != null) {
             change.done = true;
         } else {
             reportWrite();
         }
-        return true;
     }
 
     @Override
@@ -219,7 +230,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             reportWrite();
             return old;
         }
-        @Nullable Object[] before = new @Nullable Object[1];
+        @Nullable Object[] before = new @Nullable Object[1]; // The entry sees the later write to this array.
         Splice change = Change.logged(owner(), new Splice(this, index, Arrays.asList(before), List.of()), log);
         E old = super.remove(index);
         before[0] = old;
@@ -246,7 +257,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
         Splice change = logInsertion(size(), added);
-        return super.addAll(new HandedArray<E>(added)) && complete(change);
+        // The superclass must add exactly the logged elements, so it gets their array, and not the collection.
+        boolean isAdded = super.addAll(new HandedArray<E>(added));
+        if (isAdded) {
+            complete(change);
+        }
+        return isAdded;
     }
 
     @Override
@@ -254,7 +270,11 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
         Splice change = logInsertion(index, added);
-        return super.addAll(index, new HandedArray<E>(added)) && complete(change);
+        boolean isAdded = super.addAll(index, new HandedArray<E>(added));
+        if (isAdded) {
+            complete(change);
+        }
+        return isAdded;
     }
 
     @Override
@@ -381,7 +401,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     /** Returns the collection that the application sees, and a store saves. */
     private TrackedCollection owner() {
-        return set == null ? this : set;
+        return enclosingSet == null ? this : enclosingSet;
     }
 
     // ---- the mark

@@ -37,7 +37,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     private final transient TrackedCopyOnWriteArrayList<E> list = new TrackedCopyOnWriteArrayList<>();
 
     {
-        list.set = this; // The list's undo entries then name this set as the changed collection.
+        list.enclosingSet = this; // The list's undo entries then name this set as the changed collection.
     }
 
     /** Creates an empty set. */

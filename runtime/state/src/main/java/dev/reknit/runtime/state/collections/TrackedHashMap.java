@@ -22,17 +22,20 @@ import org.jspecify.annotations.Nullable;
  * rollback restores that same object. After a rollback, the keys of one bin may iterate in a different order. See
  * {@link MapLog} for details.
  *
- * <p>The mutators follow the steps of {@link #put}. They take them through {@code entries}, which belongs to this map,
- * and writes to the thread's undo log, {@code log}:
+ * <p>The mutators follow the steps of {@link #put}. The field {@code entries} performs the steps for this map. A
+ * variable {@code log} is the thread's undo log, which is null outside a scope.
  *
  * <ol>
  *   <li>The {@code note} methods classify the new key and value. If a key's hash code may change, scopes copy the whole
  *       map from then on. An untracked value, such as a date, is copied whenever a scope first gets it from
  *       {@code trackReturned}. A value that a function computes is noted after the change, when it is known.
  *   <li>Within a scope, {@code saveValue} logs the old mapping, or {@code saveEntry} if the key may be removed.
+ *       Both also copy an untracked old value, so a mutator returns that value without {@code trackReturned}. A
+ *       conditional mutator skips this step if the key's presence or absence rules out a change.
  *   <li>The superclass makes the change.
- *   <li>The {@code report} methods notify the keeper if no scope is open. {@code reportAdded} also follows the length
- *       of the hash table, which a store needs to reproduce the iteration order.
+ *   <li>The {@code report} methods notify the keeper if no scope is open. A mutator that may add a key uses
+ *       {@code reportAdded}, which also follows the length of the hash table. A store needs that length to reproduce
+ *       the iteration order.
  * </ol>
  *
  * @param <K> the type of keys
@@ -107,23 +110,23 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null) {
             entries.saveValue(key, log);
         }
-        int before = size();
+        int sizeBefore = size();
         V old = super.put(key, value);
-        entries.reportAdded(key, before, size(), log);
+        entries.reportAdded(key, sizeBefore, size(), log);
         return old;
     }
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
         UndoLog log = UndoLog.current();
-        int before = size();
+        int sizeBefore = size();
         entries.notePutAll(from.size());
-        super.putAll(PutAllSource.logged(entries, from, log));
-        if (size() > before) {
-            entries.noteInsertion(size());
+        super.putAll(PutAllSource.logged(entries, from, log)); // The source takes the steps for each key.
+        if (size() > sizeBefore) {
+            entries.noteInsertion(size()); // Follows the length of the table.
         }
         // A resize moves all entries, so a concurrent checkpoint may have missed any of them.
-        if (entries.mayHaveGrown(before, size())) {
+        if (entries.mayHaveGrown(sizeBefore, size())) {
             entries.reportBulkWrite(log);
         }
     }
@@ -135,10 +138,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
         }
-        int before = size();
+        int sizeBefore = size();
         V present = super.putIfAbsent(key, value);
         if (present == null) {
-            entries.reportAdded(key, before, size(), log);
+            entries.reportAdded(key, sizeBefore, size(), log);
         }
         return entries.trackReturned(present);
     }
@@ -149,9 +152,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
-        int before = size();
+        int sizeBefore = size();
         V removed = super.remove(key);
-        if (removed != null || size() != before) {
+        if (removed != null || size() != sizeBefore) {
             entries.reportWrite(key, log);
         }
         return removed;
@@ -220,10 +223,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null) {
             entries.saveValue(key, log);
         }
-        int before = size();
+        int sizeBefore = size();
         V value = super.computeIfAbsent(key, mapping);
-        resizeIfPending(key, before);
-        entries.reportAdded(key, before, size(), log);
+        resizeIfPending(key, sizeBefore);
+        entries.reportAdded(key, sizeBefore, size(), log);
         entries.noteValue(key, value);
         return entries.trackReturned(value);
     }
@@ -231,9 +234,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
         UndoLog log = UndoLog.current();
-        int before = size();
-        V value = super.computeIfPresent(key, log == null ? remapping : saving(remapping, key, log));
-        if (value != null || size() != before) {
+        int sizeBefore = size();
+        V value = super.computeIfPresent(key, log == null ? remapping : withLogging(remapping, key, log));
+        if (value != null || size() != sizeBefore) {
             entries.reportWrite(key, log);
         }
         entries.noteValue(key, value);
@@ -244,10 +247,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
-        int before = size();
-        V value = super.compute(key, log == null ? remapping : saving(remapping, key, log));
-        resizeIfPending(key, before);
-        entries.reportAdded(key, before, size(), log);
+        int sizeBefore = size();
+        V value = super.compute(key, log == null ? remapping : withLogging(remapping, key, log));
+        resizeIfPending(key, sizeBefore);
+        entries.reportAdded(key, sizeBefore, size(), log);
         entries.noteValue(key, value);
         return value;
     }
@@ -257,12 +260,12 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
-            entries.saveValue(key, log);
+            entries.saveValue(key, log); // The function is not called for such a key, and so cannot log it.
         }
-        int before = size();
-        V merged = super.merge(key, value, log == null ? remapping : saving(remapping, key, log));
-        resizeIfPending(key, before);
-        entries.reportAdded(key, before, size(), log);
+        int sizeBefore = size();
+        V merged = super.merge(key, value, log == null ? remapping : withLogging(remapping, key, log));
+        resizeIfPending(key, sizeBefore);
+        entries.reportAdded(key, sizeBefore, size(), log);
         entries.noteValue(key, merged);
         return merged;
     }
@@ -270,8 +273,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /**
      * Performs a resize that the JDK would defer to the next change, so that the table matches one loaded from a store.
      */
-    private void resizeIfPending(K key, int before) {
-        if (entries.isResizePending(before, size())) {
+    private void resizeIfPending(K key, int sizeBefore) {
+        if (entries.isResizePending(sizeBefore, size())) {
             V unused = super.compute(key, (same, value) -> value); // Keeps the value, but resizes first.
         }
     }
@@ -280,7 +283,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
      * Wraps a remapping function. The old value is copied before the function runs, and the entry is logged after it,
      * since the function may have changed the entry.
      */
-    private <T> BiFunction<T, V, @Nullable V> saving(
+    private <T> BiFunction<T, V, @Nullable V> withLogging(
             BiFunction<? super T, ? super V, ? extends @Nullable V> remapping, K key, UndoLog log) {
         Objects.requireNonNull(remapping);
         return (first, second) -> {
@@ -388,7 +391,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         mark = now;
     }
 
-    /** The log, with access to the unlogged operations of {@link HashMap}. */
+    /** The class of {@code entries}. It adds access to the operations of {@link HashMap}, which log nothing. */
     private final class Log extends HashTableLog<K, V> {
         /** A sentinel value that no map contains. */
         private static final Object SENTINEL = new Object();
