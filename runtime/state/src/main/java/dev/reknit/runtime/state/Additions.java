@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the elements, keys and values that a call has added to an ordinary JDK collection, by comparing the collection
  * with its earlier copy, by identity. They become part of the {@linkplain WrittenValues hash} that checks a replay.
  *
- * <p>In the replaying process, the same collection may be a tracked one. That reports all of these additions too, and
- * perhaps more. So if two processes report the same number of additions, they report the same additions.
+ * <p>In the other process, the same collection may be a tracked one, which reports each addition as it happens. It
+ * reports all that this class finds, and perhaps more, such as an element that the call has removed again. So if both
+ * processes report the same number of additions, they report the same ones, and their hashes can be compared.
  *
  * @hidden Internal; not part of the API.
  */
@@ -67,16 +68,22 @@ public final class Additions {
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
     static void report(Saved<?, ?> copy, WrittenValues to) {
-        // Testing a set or map (dependsOnOthers) for changes may call the application's hashCode, so those are always
-        // matched.
-        if (isPlainCollection(copy.object()) && (copy.dependsOnOthers() || !copy.isUnchanged())) {
+        if (!isPlainCollection(copy.object())) {
+            return;
+        }
+        // isUnchanged() may call the application's hashCode or comparator, so such a collection is matched without it.
+        boolean callsItsKeys = copy.dependsOnOthers();
+        if (callsItsKeys || !copy.isUnchanged()) {
             Additions additions = new Additions(copy);
             additions.match();
             additions.report(to, copy.object() instanceof Map);
         }
     }
 
-    /** Iterates over the copy and the collection side by side, which matches nearly all entries without hashing. */
+    /**
+     * Fills {@code added} and {@code removed}. It iterates over the copy, at the index {@code old}, and the collection,
+     * at the index {@code at}, side by side. That matches nearly all entries without hashing.
+     */
     private void match() {
         int old = 0;
         int at = 0;
@@ -84,7 +91,7 @@ public final class Additions {
             if (isSame(old, at)) {
                 old++;
                 at++;
-            } else if (old == before.size() || isAdded(old, at)) {
+            } else if (old == before.size() || looksInserted(old, at)) {
                 added.add(at++);
             } else {
                 noteRemoved(old++);
@@ -97,7 +104,7 @@ public final class Additions {
     }
 
     /** Guesses whether a mismatch is an insertion rather than a removal. */
-    private boolean isAdded(int old, int at) {
+    private boolean looksInserted(int old, int at) {
         for (int skipped = 1; skipped <= MAX_SKIPPED; skipped++) {
             if (isSame(old + skipped, at)) {
                 return false;
@@ -120,7 +127,10 @@ public final class Additions {
         removed.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
     }
 
-    /** Reports the unmatched entries. A key that is also in {@code removed} has only moved, or has a new value. */
+    /**
+     * Reports each new key or element as {@code given}, and each new value as {@code mapped}. A key that is also in
+     * {@code removed} is not new: it has only moved, or has a new value.
+     */
     private void report(WrittenValues to, boolean isMap) {
         for (int at : added) {
             Object key = now.keys[at];
@@ -130,8 +140,11 @@ public final class Additions {
                 if (isMap) {
                     to.mapped(key, now.value(at));
                 }
-            } else if (oldValues.remove(oldValues.size() - 1) != now.value(at)) {
-                to.mapped(key, now.value(at));
+            } else {
+                Object oldValue = oldValues.remove(oldValues.size() - 1); // Each removal explains only one addition.
+                if (oldValue != now.value(at)) {
+                    to.mapped(key, now.value(at));
+                }
             }
         }
     }

@@ -19,7 +19,7 @@ public final class ArrayLog {
     static final Undo ELEMENT = new ElementUndo();
     static final Undo WHOLE = new WholeUndo();
 
-    /** The longest array that is compared with its copy. Comparing takes many times as long as copying. */
+    /** The longest array that is compared with its copy for the replay hash. Comparing is much slower than copying. */
     private static final int MAX_COMPARED = 1 << 12;
 
     /**
@@ -73,12 +73,15 @@ public final class ArrayLog {
             return;
         }
         if (!log.arrays().isSaved(array, log.scopeEpoch())) {
-            save(array, 0, log, log.arrays().beforeBulkWrite(array, log.scopeEpoch()));
+            save(array, /* index= */ 0, log, log.arrays().beforeBulkWrite(array, log.scopeEpoch()));
         }
-        // Unwoven code may also change the objects in the array. expose() is true only the first time, which also ends
+        // Unwoven code may also change the objects in the array. They are copied only the first time, which also ends
         // the recursion for an array that contains itself.
-        if (array instanceof @Nullable Object[] references && log.arrays().expose(array, log.scopeEpoch())) {
-            copyReferenced(references, log);
+        if (array instanceof @Nullable Object[] references) {
+            boolean isFirstTime = log.arrays().expose(array, log.scopeEpoch());
+            if (isFirstTime) {
+                copyReferenced(references, log);
+            }
         }
     }
 
@@ -133,11 +136,15 @@ public final class ArrayLog {
         switch (save) {
             case NOTHING -> {}
             case ELEMENT -> logElement(array, index, log);
-            case WHOLE -> whole(array, log);
+            case WHOLE -> logWhole(array, log);
         }
     }
 
-    /** {@code ElementUndo} takes the two references, and the two numbers, in the reverse order. */
+    /**
+     * Logs the references {@code old value, array} and the numbers {@code old bits, index}. Depending on the type of
+     * the array, either the old value or the old bits are a placeholder. References and numbers are separate stacks,
+     * which {@code ElementUndo} pops in reverse order.
+     */
     private static void logElement(Object array, int index, UndoLog log) {
         log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 2);
         if (array instanceof Object[] references) {
@@ -152,8 +159,8 @@ public final class ArrayLog {
         log.end(ELEMENT);
     }
 
-    /** Logs a copy of the whole array. */
-    static void whole(Object array, UndoLog log) {
+    /** Logs the references {@code copy, array}. */
+    static void logWhole(Object array, UndoLog log) {
         log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
         log.put(copyOf(array));
         log.put(array);
@@ -262,10 +269,14 @@ public final class ArrayLog {
 
     /** An entry whose last reference is the array. */
     private abstract static class ArrayUndo extends Undo {
-        /** Also passes the array's write count to the enclosing scope. Redundant if that has an older full copy. */
+        /**
+         * The entry is redundant if the enclosing scope has an older copy of the whole array. The log asks this for
+         * each entry of an ending scope, so this is also where the array's write count passes to the enclosing scope.
+         */
         @Override
         boolean isRedundant(UndoLog log, LogScope ending) {
-            return log.arrays().handOver(Objects.requireNonNull(log.takeReference()), ending.outerEpoch());
+            Object array = Objects.requireNonNull(log.takeReference());
+            return log.arrays().handOver(array, ending.outerEpoch());
         }
 
         @Override

@@ -65,7 +65,7 @@ final class ArrayMarks {
         final int budget;
 
         /** How many elements have been logged. */
-        int elements;
+        int loggedElements;
 
         /** The epoch in which the array was copied, or {@code NOT_COPIED}. */
         long copiedIn = NOT_COPIED;
@@ -88,7 +88,7 @@ final class ArrayMarks {
 
         /** Returns whether logging another element would take more memory than copying the array. */
         boolean isOverBudget() {
-            return !isCopied() && elements >= budget;
+            return !isCopied() && loggedElements >= budget;
         }
     }
 
@@ -109,12 +109,12 @@ final class ArrayMarks {
     /** Notes the write of one element. */
     Save beforeElementWrite(Object array, int length, long epoch) {
         int budget = length <= SMALL ? 0 : (int) ((long) length * bytesPerElement(array) / ENTRY_BYTES);
-        Usage usage = usage(array, epoch, budget);
+        Usage usage = findOrCreateUsage(array, epoch, budget);
         if (usage.isCopied() || usage.isOverBudget()) {
             return wholeUnlessCopied(usage, array, epoch);
         }
         entryCount++;
-        usage.elements++;
+        usage.loggedElements++;
         return Save.ELEMENT;
     }
 
@@ -130,7 +130,7 @@ final class ArrayMarks {
 
     /** Notes that anything in the array may be written. */
     Save beforeBulkWrite(Object array, long epoch) {
-        return wholeUnlessCopied(usage(array, epoch, /* budget= */ 0), array, epoch);
+        return wholeUnlessCopied(findOrCreateUsage(array, epoch, /* budget= */ 0), array, epoch);
     }
 
     private Save wholeUnlessCopied(Usage usage, Object array, long epoch) {
@@ -161,7 +161,7 @@ final class ArrayMarks {
     }
 
     /** Returns the array's usage in a scope, creating it if needed. Discards the usages of scopes that have ended. */
-    private Usage usage(Object array, long epoch, int budget) {
+    private Usage findOrCreateUsage(Object array, long epoch, int budget) {
         Usage usage = usages.get(array);
         while (usage != null && usage.epoch != epoch && !log.scopes().isEnclosing(usage.epoch)) {
             usage = usage.outer;
@@ -180,7 +180,7 @@ final class ArrayMarks {
      * with its current elements.
      */
     boolean expose(Object array, long epoch) {
-        Usage usage = usage(array, epoch, /* budget= */ 0);
+        Usage usage = findOrCreateUsage(array, epoch, /* budget= */ 0);
         boolean first = usage.exposedIn != epoch;
         usage.exposedIn = epoch;
         return first;
@@ -195,7 +195,7 @@ final class ArrayMarks {
 
     // ---- the end of a scope
 
-    /** Returns the number of entries that were made for arrays and their elements. */
+    /** Returns a running count of the array entries. A scope has made such entries if the count has changed. */
     int entryCount() {
         return entryCount;
     }
@@ -203,36 +203,37 @@ final class ArrayMarks {
     /**
      * Transfers an array's usage from the innermost scope, which is ending, to the enclosing scope.
      *
-     * @param toEpoch the epoch of the enclosing scope; that of the ending scope is {@code log.scopeEpoch()}
-     * @return whether the enclosing scope has an older copy
+     * @param outerEpoch the epoch of the enclosing scope
+     * @return whether the enclosing scope has an older copy, which makes the ending scope's entries redundant
      */
-    boolean handOver(Object array, long toEpoch) {
+    boolean handOver(Object array, long outerEpoch) {
+        long endingEpoch = log.scopeEpoch();
         Usage usage = usages.get(array);
-        // Higher epochs are left over from scopes that have ended. The first entry of an array transfers its usage, and
-        // the further entries find it transferred.
-        while (usage != null && usage.epoch > log.scopeEpoch()) {
+        while (usage != null && usage.epoch > endingEpoch) { // Left over from inner scopes that have ended.
             usage = usage.outer;
         }
-        if (usage != null && usage.epoch == log.scopeEpoch()) {
-            usage = mergeIntoEnclosing(usage, toEpoch);
+        // The first entry of an array transfers its usage, and the further entries find it transferred.
+        if (usage != null && usage.epoch == endingEpoch) {
+            usage = mergeIntoEnclosing(usage, outerEpoch);
             usages.put(array, usage);
-            if (usage.isOverBudget() && usage.elements > 0) {
+            // A budget of 0 counts as used up even without an entry, which is no reason for a copy.
+            if (usage.isOverBudget() && usage.loggedElements > 0) {
                 overBudget.add(array);
             }
         }
-        // A copy from a lower epoch was made before the ending scope opened, so it makes that scope's entry redundant.
-        return usage != null && usage.epoch == toEpoch && usage.copiedIn < log.scopeEpoch();
+        // A copy from a lower epoch was made before the ending scope opened.
+        return usage != null && usage.epoch == outerEpoch && usage.copiedIn < endingEpoch;
     }
 
     /** Returns the enclosing scope's usage, with this one added; if it has none, this one becomes it. */
-    private static Usage mergeIntoEnclosing(Usage usage, long toEpoch) {
+    private static Usage mergeIntoEnclosing(Usage usage, long outerEpoch) {
         Usage outer = usage.outer;
-        if (outer == null || outer.epoch != toEpoch) {
-            usage.epoch = toEpoch;
+        if (outer == null || outer.epoch != outerEpoch) {
+            usage.epoch = outerEpoch;
             return usage;
         }
         if (!outer.isCopied()) {
-            outer.elements += usage.elements;
+            outer.loggedElements += usage.loggedElements;
             outer.copiedIn = usage.copiedIn;
         }
         return outer;
@@ -244,7 +245,7 @@ final class ArrayMarks {
      */
     void copyOverBudget() {
         while (!overBudget.isEmpty()) {
-            ArrayLog.whole(overBudget.remove(overBudget.size() - 1), log);
+            ArrayLog.logWhole(overBudget.remove(overBudget.size() - 1), log);
         }
     }
 

@@ -30,7 +30,7 @@ public final class CapturableTypes {
         CAPTURED,
         /** Instances of the type, and of all its subclasses, cannot be captured. */
         REFUSED,
-        /** Depends on the fields of the class, or on the instance at run time. */
+        /** Depends on the fields of the class, or on the instance, as for a JDK class without state of its own. */
         UNKNOWN
     }
 
@@ -43,6 +43,8 @@ public final class CapturableTypes {
         static final Verdict UNKNOWN = new Verdict(Kind.UNKNOWN, "");
     }
 
+    // ---- how a type is copied
+
     /**
      * Returns the classification of fields of the named type, without loading the class.
      *
@@ -52,7 +54,7 @@ public final class CapturableTypes {
      */
     public static Verdict verdict(String className) {
         TypeRules.Rule rule = TypeRules.named(className);
-        // Reach.JDK limits a rule to the JDK's subtypes, but the field may also hold a subtype of the application.
+        // Such a rule covers only the JDK's own subtypes, but the field may also hold a subtype of the application.
         return rule == null || rule.reach() == TypeRules.Reach.JDK
                 ? Verdict.UNKNOWN
                 : new Verdict(rule.kind(), rule.reason());
@@ -79,6 +81,8 @@ public final class CapturableTypes {
         TypeRules.Rule rule = TypeRules.find(type);
         return rule != null && rule.kind() == Kind.REFUSED && !type.isEnum();
     }
+
+    // ---- the classes and fields of libraries
 
     /**
      * Does nothing.

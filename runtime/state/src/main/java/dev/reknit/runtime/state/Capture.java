@@ -23,7 +23,7 @@ final class Capture implements Codec.References {
     private final CaptureLayouts layouts;
     private final Set<Object> seen;
     /** The objects that are queued to be saved. */
-    private final Deque<Found> found = new ArrayDeque<>(4);
+    private final Deque<Found> pending = new ArrayDeque<>(4);
 
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
     private final List<Unsaved> unsaved = new ArrayList<>(0);
@@ -37,19 +37,19 @@ final class Capture implements Codec.References {
     /** The largest collection that was saved; null if none is large. */
     private LargeCopies.@Nullable Copy largest;
 
-    /** Whether the call is on a durable object, whose state excludes a container's beans. */
-    private boolean durable;
+    /** Whether the root is a durable object, whose state excludes a container's beans. */
+    private boolean isRootDurable;
 
-    // save() sets the next two fields for the callbacks of a codec.
+    // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
 
-    /** The path of the object whose references are being followed; null for a root. */
-    private @Nullable ObjectPath place;
+    /** The path of the referrer; null while the roots are added. */
+    private @Nullable ObjectPath referrerPath;
 
     /**
-     * Whether the references being followed were reached through a transient field. If so, an object that cannot be
+     * Whether the path to the references has a transient field. They are then <i>optional</i>: an object that cannot be
      * captured is skipped.
      */
-    private boolean optional;
+    private boolean referrerIsOptional;
 
     private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}
 
@@ -67,17 +67,19 @@ final class Capture implements Codec.References {
 
     /** Adds the receiver as a root. Its fields are copied even if its type normally needs no copy, such as an enum. */
     void root(Object self) {
-        durable = InstanceLock.isDurable(self);
+        isRootDurable = InstanceLock.isDurable(self);
         enqueue(self, self.getClass(), layouts.ofReceiver(self.getClass()));
     }
 
-    /** Adds a root that a call has reached from its receiver, so that a rejection can name the field. */
+    /**
+     * Adds an object that a call has read, as if it were the receiver. A rejection names its path from the receiver.
+     */
     void reached(Object object, @Nullable Object receiver) {
         reachedFrom = receiver;
         root(object);
     }
 
-    /** Adds another root. */
+    /** Adds an argument as a root. */
     void root(@Nullable Object object, String name) {
         if (object != null) {
             enqueue(object, name, layouts.of(object.getClass()));
@@ -92,7 +94,7 @@ final class Capture implements Codec.References {
     GraphSnapshot finish() {
         boolean completed = false;
         try {
-            for (Found each = found.poll(); each != null; each = found.poll()) {
+            for (Found each = pending.poll(); each != null; each = pending.poll()) {
                 for (Codec<?, ?> codec : each.layout().parts()) {
                     save(codec, each);
                 }
@@ -107,7 +109,7 @@ final class Capture implements Codec.References {
     }
 
     /** Reports the largest copied collection, if it is large. */
-    void report(Site site, @Nullable Object receiver) {
+    void reportIfLarge(Site site, @Nullable Object receiver) {
         if (largest != null) {
             LargeCopies.report(site, largest, receiver);
         }
@@ -139,8 +141,8 @@ final class Capture implements Codec.References {
         if (size > (largest == null ? 0 : largest.elements())) {
             largest = new LargeCopies.Copy(object, found.place(), size);
         }
-        place = found.place();
-        optional = found.optional() || isTransient;
+        referrerPath = found.place();
+        referrerIsOptional = found.optional() || isTransient;
         codec.references(contents, this);
     }
 
@@ -150,6 +152,8 @@ final class Capture implements Codec.References {
             enqueue(target, name, layouts.of(target.getClass()));
         }
     }
+
+    // A shared object needs no copy. The next two methods test that before they allocate a step for enqueue().
 
     @Override
     public void element(@Nullable Object target, int index) {
@@ -179,17 +183,17 @@ final class Capture implements Codec.References {
 
     /** Queues an object unless it needs no copy. {@code step} is the last step of its {@link ObjectPath}. */
     private void enqueue(Object target, Object step, CaptureLayout layout) {
-        if (layout.isShared() || (durable && !(target instanceof Tracked) && Host.isComponent(target))) {
+        if (layout.isShared() || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))) {
             return;
         }
-        if (optional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
+        if (referrerIsOptional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
             return;
         }
         if (seen.add(target)) {
             added.add(target);
-            ObjectPath at = new ObjectPath(place, step);
+            ObjectPath at = new ObjectPath(referrerPath, step);
             if (layout.refusal() == null) {
-                found.add(new Found(target, at, layout, optional));
+                pending.add(new Found(target, at, layout, referrerIsOptional));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
                 failOrRecord(new Unsaved(target, at, reason, null));

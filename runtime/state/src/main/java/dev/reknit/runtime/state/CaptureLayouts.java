@@ -82,7 +82,7 @@ final class CaptureLayouts {
     /** Returns the layout of an application class: its fields, and the contents of the JDK class that it extends. */
     private CaptureLayout layoutOfFields(Class<?> type) {
         try {
-            return parts(type);
+            return collectCodecs(type);
         } catch (LinkageError missing) {
             return CaptureLayout.refused("whose fields cannot be read: " + missing);
         }
@@ -93,44 +93,53 @@ final class CaptureLayouts {
      * is added last. Fields that woven code logs need no copy, unless an unwoven subclass could write them without a
      * barrier.
      */
-    private CaptureLayout parts(Class<?> type) {
-        List<Codec<?, ?>> parts = new ArrayList<>();
+    private CaptureLayout collectCodecs(Class<?> type) {
+        List<Codec<?, ?>> codecs = new ArrayList<>();
         Class<?> each = type;
         boolean hasUnwovenSubclass = false;
         for (; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
             TrackedFields logged = TrackedFields.of(each);
-            boolean isExtendedByUnwoven = hasUnwovenSubclass;
+            boolean isExtendedByUnwoven = hasUnwovenSubclass; // A final copy, for the lambda.
             List<Field> fields = Arrays.stream(each.getDeclaredFields())
                     .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
             hasUnwovenSubclass |= !logged.woven();
-            // A library may keep data in transient fields, which isStateOf accepts and isState does not. They are not
-            // state in a class that was compiled with the application.
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> !FollowedFields.isState(field)
-                            && FollowedFields.isStateOf(type, field)
-                            && !Libraries.isCompiledWith(
-                                    field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic))
+                    .filter(field -> isTransientDataOfLibrary(field, type))
                     .toList();
             try {
                 if (!fields.isEmpty()) {
-                    parts.add(FieldsCodec.of(lookupIn(each), fields, /* isTransient= */ false));
+                    codecs.add(FieldsCodec.of(lookupIn(each), fields, /* isTransient= */ false));
                 }
                 if (!transients.isEmpty()) {
-                    parts.add(FieldsCodec.of(lookupIn(each), transients, /* isTransient= */ true));
+                    codecs.add(FieldsCodec.of(lookupIn(each), transients, /* isTransient= */ true));
                 }
             } catch (IllegalAccessException closed) {
                 return CaptureLayout.refused(closedTo(each));
             }
         }
-        if (each != null) {
-            CaptureLayout base = of(each);
+        Class<?> jdkClass = each;
+        if (jdkClass != null) {
+            CaptureLayout base = of(jdkClass);
             if (base.refusal() != null) {
-                return each == type ? base : CaptureLayout.refused("a " + each.getName() + ", " + base.refusal());
+                return jdkClass == type
+                        ? base
+                        : CaptureLayout.refused("a " + jdkClass.getName() + ", " + base.refusal());
             }
-            parts.addAll(base.parts());
+            codecs.addAll(base.parts());
         }
-        return new CaptureLayout(List.copyOf(parts), null);
+        return new CaptureLayout(List.copyOf(codecs), null);
+    }
+
+    /**
+     * Returns whether a field is no state by its declaration, but is in an object of this type, because a library may
+     * keep data in transient fields. A class that was compiled with the application is no library here.
+     */
+    private boolean isTransientDataOfLibrary(Field field, Class<?> type) {
+        return !FollowedFields.isState(field)
+                && FollowedFields.isStateOf(type, field)
+                && !Libraries.isCompiledWith(
+                        field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic);
     }
 
     private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {

@@ -42,9 +42,10 @@ import org.jspecify.annotations.Nullable;
  * Safe for use by several threads.
  *
  * <p>The first call reads the annotations into a {@link CheckpointPlan}. An ordinary call then joins the thread's
- * database transaction if its object takes part in those, reserves its pooled connections, locks the receiver, and
- * opens the scope. Connections come first, because their holders may be waiting for the lock. An atomic call uses the
- * {@code open} method with {@link HeldLocks}, and its transaction takes the locks instead.
+ * database transaction if its object takes part in those and it is not read-only. It reserves its pooled connections,
+ * locks the receiver, and opens the scope. Connections come first, because their holders may be waiting for the lock.
+ * An atomic call uses the {@code open} method with {@link HeldLocks}, and its transaction, called {@code unit}, takes
+ * the locks instead. An ordinary call within a transaction locks its receiver, and leaves the lock to the transaction.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -164,12 +165,12 @@ public final class CheckpointGate {
         InstanceLock lock = InstanceLock.of(self);
         if (unit != null) {
             unit.throwIfCallsRefused(plan.site());
-            unit.retain(self, lock);
+            unit.keepReachable(self, lock);
         }
         int heldBefore = lock.getHoldCount(); // The end of the call, or a failure here, returns to this count.
         LogScope scope;
         try {
-            if (plan.readOnly() && unit == null) {
+            if (plan.readOnly() && unit == null) { // Within a transaction, even a read excludes other processes.
                 lock.enterToRead(self, plan.site());
             } else {
                 lock.enter(self, plan.site());
@@ -235,13 +236,13 @@ public final class CheckpointGate {
     private static Scope openAtomic(
             CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
         UndoLog log = UndoLog.ofThread();
-        if (log.isBusy()) {
+        if (log.isBusy()) { // As in lockAndOpen.
             return Scope.UNGUARDED;
         }
         ScopeHeadroom.require();
         unit.setLockTimeoutIfAbsent(plan.lockNanos());
-        boolean isNew = log.unit() != unit;
-        if (isNew) {
+        boolean beginsTransaction = log.unit() != unit;
+        if (beginsTransaction) {
             refuseIfNested(log, plan);
             log.beginTransaction(unit);
         }
@@ -250,7 +251,7 @@ public final class CheckpointGate {
             unit.enter(self, arguments, plan.site());
             scope = log.open(plan, self, /* lock= */ null);
         } catch (Throwable failure) {
-            if (isNew) {
+            if (beginsTransaction) {
                 log.finishOutermostCall(/* isRolledBack= */ true);
             }
             throw failure;

@@ -29,21 +29,22 @@ import org.jspecify.annotations.Nullable;
  * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed is rolled
  * back if the method has one of those two annotations, or if the state annotation sets {@code rollBackFailedResult}.
  *
- * @param restoring the failures that cause a rollback
+ * @param rollsBackOn the failures that cause a rollback
  * @param rejects the results that cause a rollback
  * @param arguments whether the arguments are rolled back as well
  * @param readOnly whether a call that changes anything is rejected
- * @param answer the kind of call; only a {@code SAFE} one waits until the changes that it may have read are durable
+ * @param answer {@code SAFE} if a call waits until the changes that it may have read are durable. The other values
+ *     name the reason why it does not
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param layouts the fields that a scope copies, for each class
  * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
  *     one before they lock
- * @param timed the method, if it has a timeout, which asks {@link TimedScopes} about a late attempt; otherwise null. It
- *     is weak because threads keep it
+ * @param timedMethod the method if it has a timeout, and otherwise null. {@link TimedScopes} records under it whether a
+ *     late attempt has changed state. The reference is weak because threads keep it
  */
 record CheckpointPlan(
         GuardedMethod method,
-        FailureMatcher restoring,
+        FailureMatcher rollsBackOn,
         ResultTest rejects,
         boolean arguments,
         boolean readOnly,
@@ -51,7 +52,7 @@ record CheckpointPlan(
         long lockNanos,
         CaptureLayouts layouts,
         AtomicBoolean usesPool,
-        @Nullable WeakReference<Method> timed) {
+        @Nullable WeakReference<Method> timedMethod) {
     private static final long NO_LOCK_TIMEOUT = Long.MAX_VALUE;
 
     /**
@@ -81,11 +82,13 @@ record CheckpointPlan(
                 Answer.SAFE,
                 Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                 new CaptureLayouts(lookup, /* isAtomic= */ true),
-                new AtomicBoolean(),
+                /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
 
-    /** A journaled call is rolled back for every exception. The annotation of its class says whether its arguments are. */
+    /**
+     * A journaled call is rolled back for every exception. The annotation of its class says whether its arguments are.
+     */
     private static CheckpointPlan ofJournaled(MethodHandles.Lookup lookup, GuardedMethod method, Journaled journaled) {
         Checkpointed ofClass =
                 validated(method, method.method().getDeclaringClass().getAnnotation(Checkpointed.class));
@@ -98,7 +101,7 @@ record CheckpointPlan(
                 Answer.JOURNALED,
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
-                new AtomicBoolean(),
+                /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
 
@@ -113,10 +116,10 @@ record CheckpointPlan(
                 resultsToRollBack(method, checkpointed.rollBackFailedResult()),
                 checkpointed.arguments(),
                 checkpointed.readOnly(),
-                answer(method),
+                answerOfCheckpointed(method),
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
-                new AtomicBoolean(),
+                /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
 
@@ -128,10 +131,10 @@ record CheckpointPlan(
                 (self, result) -> false,
                 withArguments,
                 /* readOnly= */ false,
-                Answer.JOURNALED,
+                Answer.JOURNALED, // An attempt does not wait; it is as durable as its call.
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
-                new AtomicBoolean(),
+                /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
 
@@ -146,7 +149,7 @@ record CheckpointPlan(
         return found;
     }
 
-    /** Uses the weaver's record if there is one, so that a method without a timeout loads no further class. */
+    /** Returns the method if it has a timeout. The weaver's record answers that without loading a further class. */
     private static @Nullable WeakReference<Method> ifTimed(GuardedMethod method) {
         boolean isTimed =
                 method.isWoven() ? method.woven().contains("Timeout") : method.annotation(Timeout.class) != null;
@@ -154,7 +157,7 @@ record CheckpointPlan(
     }
 
     /** Only a method with its own {@code @Checkpointed} waits, not one that has it from its class. */
-    private static Answer answer(GuardedMethod method) {
+    private static Answer answerOfCheckpointed(GuardedMethod method) {
         if (method.isOfMethod(Checkpointed.class)) {
             return Answer.SAFE;
         }
@@ -165,8 +168,9 @@ record CheckpointPlan(
     private static ResultTest resultsToRollBack(GuardedMethod method, boolean rollBackFailedResult) {
         Retry retry = method.annotation(Retry.class);
         Redundant redundant = method.annotation(Redundant.class);
-        ResultTest retryOn = test(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
-        ResultTest accept = test(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
+        ResultTest retryOn =
+                namedPredicate(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
+        ResultTest accept = namedPredicate(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
         boolean classifies = (retry != null || redundant != null || rollBackFailedResult) && !method.asynchronous();
         Classification classification = classifies
                 ? Classification.of(method, method.annotation(Classify.class), null)
@@ -177,7 +181,7 @@ record CheckpointPlan(
     }
 
     /** Returns the predicate method that an attribute names; null if the name is empty. */
-    private static @Nullable ResultTest test(GuardedMethod method, String attribute, String name) {
+    private static @Nullable ResultTest namedPredicate(GuardedMethod method, String attribute, String name) {
         return name.isEmpty() ? null : method.resultTest(attribute, name);
     }
 
@@ -194,14 +198,14 @@ record CheckpointPlan(
                 defaultLockTimeout,
                 layouts,
                 usesPool,
-                timed);
+                timedMethod);
     }
 
     /** Returns the plan for a scope that has no receiver, but still tests results by the predicates of one. */
     CheckpointPlan detachedFrom(@Nullable Object self) {
         ResultTest ofSelf = (none, result) -> rejects.test(self, result);
         return new CheckpointPlan(
-                method, restoring, ofSelf, arguments, readOnly, answer, lockNanos, layouts, usesPool, timed);
+                method, rollsBackOn, ofSelf, arguments, readOnly, answer, lockNanos, layouts, usesPool, timedMethod);
     }
 
     /** Returns the method's location, for events. */

@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #entering}, before it takes the lock.
  *   <li>{@link #changedSoFar} and {@link #committedWithin}, around nested journaled calls.
+ *   <li>{@link #handedOut}, if it returns an untracked object.
  *   <li>{@link #committed}, unless it was rolled back, is read-only, or has logged nothing.
  *   <li>{@link #leaving}, before it releases the lock.
  *   <li>If it has committed within a call on another object: {@link #takenBack} if that call is rolled back, and
  *       {@link #settled} in either case.
  * </ol>
  *
- * <p>A transaction collects its changes itself, so its calls do not invoke {@link #committed}.
+ * <p>A transaction collects its changes itself, so its calls do not invoke {@link #committed}. The methods that
+ * return a value are questions, which have no fixed place in this order.
  *
  * @hidden Internal; not part of the API.
  */
@@ -78,8 +80,9 @@ public interface CommitListener {
     }
 
     /**
-     * Begins a unit in the database transaction of this thread, if there is one. Called before a call outside of any
-     * unit, if the object {@link #joinsTransactions}. An exception prevents the call.
+     * Begins a transaction of objects within the database transaction of this thread, if there is one. Called before a
+     * call that is not yet in a transaction of objects, if the object {@link #joinsTransactions}. An exception prevents
+     * the call.
      */
     default void joinTransaction(CheckpointGate method) {}
 
@@ -123,8 +126,8 @@ public interface CommitListener {
     }
 
     /**
-     * Returns whether the log entries from a position on change an object that {@linkplain InstanceLock#refuse rejects}
-     * changes. Must not throw.
+     * Returns whether the log entries from a position on change anything, even outside the object's state. Asked before
+     * a call is rejected for its changes, and for a call that has joined a transaction. Must not throw.
      */
     default boolean isChanged(UndoLog log, int from) {
         return true;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * breadth-first, one {@link NodePair} at a time, and assumes that a pair it has already visited is equal, so that
  * cycles terminate. {@link ElementPairing} pairs the elements of unordered collections.
  *
- * <p>There are three uses:
+ * <p>The two copies are called {@code actual} and {@code expected}. There are three uses:
  *
  * <ul>
  *   <li>After a rollback, both copies are of the same objects. In this comparison <i>in place</i>, identities must
@@ -34,18 +34,20 @@ import org.jspecify.annotations.Nullable;
  *   <li>Values that a constructor sets through final fields, if recovery does not replace them. Recovery itself
  *       verifies those.
  *   <li>The caches of library objects: transient fields that are null in one copy, and all internals of objects that
- *       have the same hash code and text. Application objects within those caches are still compared.
+ *       have the same <i>summary</i>, their hash code and text. Application objects within those caches are still
+ *       compared.
  * </ul>
  *
  * <p>Each {@code compare} method returns a difference, which ends the walk, or null to continue.
  */
 final class CopyComparison {
+    /** Whether both copies are of the same objects, before a call and after its rollback. */
     private final boolean inPlace;
 
     /** The enclosing comparison, if this one is a <i>trial</i>, which tests whether two elements could be paired. */
     private final @Nullable CopyComparison outer;
 
-    /** Null unless one copy is live, and the other one decoded. */
+    /** Finds the transient fields that a restart loses; null in any other use. */
     private final @Nullable LostTransients transients;
 
     private final Deque<NodePair> pending = new ArrayDeque<>();
@@ -127,7 +129,11 @@ final class CopyComparison {
         if (actual.kind == Kind.OPAQUE || actual.kind == Kind.DURABLE) {
             return actual.object == expected.object ? null : unlessIgnored(pair);
         }
-        if (actual.kind == Kind.VALUE || !isFirstVisit(List.of(actual, expected))) {
+        if (actual.kind == Kind.VALUE) {
+            return null;
+        }
+        boolean isFirstVisit = noteVisit(List.of(actual, expected));
+        if (!isFirstVisit) {
             return null;
         }
         Difference identity = compareIdentity(pair);
@@ -145,7 +151,8 @@ final class CopyComparison {
         return compareContents(!inPlace && isRebuiltTable(actual) ? pair.asInternal() : pair);
     }
 
-    private boolean isFirstVisit(List<CopyNode> nodes) {
+    /** Notes a pair as visited. Returns false if this or an enclosing comparison has visited it before. */
+    private boolean noteVisit(List<CopyNode> nodes) {
         for (CopyComparison each = outer; each != null; each = each.outer) {
             if (each.visited.contains(nodes)) {
                 return false;
@@ -178,7 +185,8 @@ final class CopyComparison {
 
     /**
      * Returns whether a node is a library object whose arrays cannot be compared by position. Recovery rebuilds such
-     * arrays, and the identity hashes of their elements change.
+     * arrays, and the identity hashes of their elements change. If the object has a summary, only an array of
+     * application objects counts.
      */
     private static boolean isRebuiltTable(CopyNode node) {
         return node.isLibraryObject

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@linkplain ScopeCaches <i>Caches</i>}: the transient fields of objects in a shared store.
  * </ul>
  *
+ * <p>As the scope opens, {@link #copyRoots} takes snapshots, and for an atomic call also {@link #copyAtomicArguments}.
+ * While the body runs, barriers call {@link #copy} for an object that is known to be state, and
+ * {@link #copyPartsInParameter} for one that may be.
+ *
  * <p>Each snapshot becomes an entry in the undo log, and {@code copied} prevents a second copy in the same scope. A
  * nested scope makes its own copies, since it must restore the contents at its own start. When it succeeds, its set is
  * merged into that of the enclosing scope by {@link #addCopied}; after a rollback, {@link #handOverRestored} also logs
@@ -101,18 +105,18 @@ abstract class CopyingScope extends Scope {
      * thereby the parts of the durable arguments, so all this state can be rolled back.
      */
     void copyAtomicArguments(@Nullable Object self, @Nullable Object[] arguments) {
-        copyPartsOf(self, arguments);
+        copyArgumentsOwnedBy(self, arguments);
         for (Object each : arguments) {
             if (each instanceof Tracked && CopyRules.isCopied(each)) {
                 copy(each);
             }
-            copyPartsOf(each, arguments);
+            copyArgumentsOwnedBy(each, arguments);
             touchUnlocked(each);
         }
     }
 
     /** Copies those arguments, or objects that they wrap, that may be parts of the given durable object. */
-    private void copyPartsOf(@Nullable Object object, @Nullable Object[] arguments) {
+    private void copyArgumentsOwnedBy(@Nullable Object object, @Nullable Object[] arguments) {
         CommitListener owner = InstanceLock.listenerOf(object);
         if (owner != null && owner.restoresArguments()) {
             for (Object each : arguments) {
@@ -124,7 +128,7 @@ abstract class CopyingScope extends Scope {
     }
 
     /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
-    void copyParts(Object parameter) {
+    void copyPartsInParameter(Object parameter) {
         touchUnlocked(parameter);
         CommitListener owner = listener();
         if (owner != null && owner.restoresArguments() && Wrappers.mayHoldUntracked(parameter)) {
@@ -145,6 +149,7 @@ abstract class CopyingScope extends Scope {
         }
     }
 
+    /** Copies an object if it may be a part, and returns whether it may. */
     private boolean copyIfPart(CommitListener owner, Object object) {
         boolean isPart = owner.mayHave(object);
         if (isPart) {
@@ -178,17 +183,17 @@ abstract class CopyingScope extends Scope {
     }
 
     private Capture newCapture(CheckpointPlan plan) {
-        Set<Object> known = copied;
-        if (known == null) {
-            known = Collections.newSetFromMap(new IdentityHashMap<>(4));
-            copied = known;
+        Set<Object> seen = copied;
+        if (seen == null) {
+            seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
+            copied = seen;
         }
-        return new Capture(plan.layouts(), known, /* failsIfUncapturable= */ opening && depth == 0);
+        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
     }
 
     private void runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.runPaused(capture);
-        capture.report(Objects.requireNonNull(plan).site(), receiver());
+        capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
         if (!snapshot.isEmpty()) {
             logSnapshot(snapshot);
         }
@@ -211,8 +216,8 @@ abstract class CopyingScope extends Scope {
     /** Returns whether an enclosing scope has copied an object. */
     boolean isCopiedByAnyEnclosing(Object object) {
         for (int i = 0; i < depth; i++) {
-            Set<Object> held = log.scope(i).copied;
-            if (held != null && held.contains(object)) {
+            Set<Object> copiedThere = log.scope(i).copied;
+            if (copiedThere != null && copiedThere.contains(object)) {
                 return true;
             }
         }
@@ -225,31 +230,31 @@ abstract class CopyingScope extends Scope {
      * may have logged single changes before it was copied, so its snapshot is out of date. The collection requests a
      * new copy before its next change.
      *
-     * @param taken the restored snapshots, the newest first
-     * @param known the objects that this scope had copied
+     * @param restored the restored snapshots, the newest first
+     * @param innerCopied the objects that this scope had copied
      */
-    void handOverRestored(List<GraphSnapshot> taken, Set<Object> known) {
+    void handOverRestored(List<GraphSnapshot> restored, Set<Object> innerCopied) {
         CopyingScope outer = log.scope(depth - 1);
-        for (int i = taken.size() - 1; i >= 0; i--) {
-            GraphSnapshot each = taken.get(i).withoutLogged();
+        for (int i = restored.size() - 1; i >= 0; i--) {
+            GraphSnapshot each = restored.get(i).withoutLogged();
             if (!each.isEmpty() && (outer.copied == null || !each.isWithin(outer.copied))) {
                 logSnapshot(each);
             }
         }
-        known.removeIf(TrackedCollection.class::isInstance);
-        outer.addCopied(known);
+        innerCopied.removeIf(TrackedCollection.class::isInstance);
+        outer.addCopied(innerCopied);
     }
 
     /** Merges the smaller set into the larger, so that a deep recursion does not copy the set at each level. */
-    void addCopied(Set<Object> known) {
+    void addCopied(Set<Object> innerCopied) {
         Set<Object> own = copied;
         if (own == null) {
-            copied = known;
-        } else if (own.size() < known.size()) {
-            copied = known;
-            known.addAll(own);
+            copied = innerCopied;
+        } else if (own.size() < innerCopied.size()) {
+            copied = innerCopied;
+            innerCopied.addAll(own);
         } else {
-            own.addAll(known);
+            own.addAll(innerCopied);
         }
     }
 
@@ -291,14 +296,17 @@ abstract class CopyingScope extends Scope {
 
     /**
      * Discards the touches of this scope and of its nested scopes, unless a touched part has changed. Another call can
-     * then change those parts, and a rollback of this scope does not undo its changes.
+     * then change those parts, and a rollback of this scope does not undo its changes. Returns whether they were
+     * discarded.
      */
     boolean discardUnchangedTouches() {
         // A busy log is copying or restoring state at this moment.
         if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
             return false;
         }
-        if (depth + 1 < log.depth() && !log.scope(depth + 1).discardUnchangedTouches()) {
+        boolean isInnermost = depth + 1 >= log.depth();
+        boolean areNestedDiscarded = isInnermost || log.scope(depth + 1).discardUnchangedTouches();
+        if (!areNestedDiscarded) {
             return false;
         }
         touches = null;

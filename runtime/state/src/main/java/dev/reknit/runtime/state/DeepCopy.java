@@ -177,14 +177,15 @@ final class DeepCopy {
     }
 
     private void readJdkObject(CopyNode node, Object object) {
-        if (!readCollection(node, object) && !readHolder(node, object)) {
+        boolean hasReferences = tryReadCollection(node, object) || tryReadValueHolder(node, object);
+        if (!hasReferences) {
             node.value = JdkContents.of(object);
             node.kind = node.value == null ? Kind.OPAQUE : Kind.VALUE;
         }
     }
 
     /** Reads the elements of a map or collection; returns false for any other object. */
-    private boolean readCollection(CopyNode node, Object object) {
+    private boolean tryReadCollection(CopyNode node, Object object) {
         if (object instanceof Map<?, ?> map) {
             node.kind = Kind.MAP;
             node.ordered = map instanceof SortedMap || map instanceof LinkedHashMap;
@@ -218,7 +219,7 @@ final class DeepCopy {
     }
 
     /** Reads a JDK object that only holds other values, such as an {@code Optional}; returns whether it has any. */
-    private boolean readHolder(CopyNode node, Object object) {
+    private boolean tryReadValueHolder(CopyNode node, Object object) {
         if (object instanceof Optional<?> optional) {
             node.addFinalField("value", nodeOf(optional.orElse(null)));
         } else if (object instanceof AtomicReference<?> reference) {
@@ -244,7 +245,7 @@ final class DeepCopy {
         Layout layout = LAYOUTS.get(type);
         boolean isForeign = isForeign(type);
         boolean hasReplacedFields = object == root && rootFields != null;
-        boolean isCollection = !hasReplacedFields && readCollection(node, object);
+        boolean isCollection = !hasReplacedFields && tryReadCollection(node, object);
         if (isCollection && isForeign) {
             return; // A library's collection is compared by its elements only.
         }

@@ -67,7 +67,7 @@ abstract class EntryStack {
     /** The same cursor, as an index into {@link #numbers}. */
     private int numberCursor;
 
-    /** The end of the last complete entry. */
+    /** The end of the last complete entry in {@link #references}; the next field is its end in {@link #numbers}. */
     private int referencesDone;
 
     private int numbersDone;
@@ -84,6 +84,7 @@ abstract class EntryStack {
     public final void begin(int moreReferences, int moreNumbers) {
         referenceCursor = referencesDone;
         numberCursor = numbersDone;
+        // Each array needs one more slot, for the Undo or the start.
         if (references.length - referenceCursor <= moreReferences) {
             references = Arrays.copyOf(references, grown(references.length, referenceCursor + moreReferences + 1));
         }
@@ -120,13 +121,13 @@ abstract class EntryStack {
     // ---- reading
 
     /**
-     * Positions the cursor on the complete entry that ends at these counts.
+     * Positions the cursors on the complete entry that ends just before these indexes.
      *
      * @return the start of the entry, to be decoded with {@link #firstReference} and {@link #firstNumber}
      */
-    final long read(int toReferences, int toNumbers) {
-        referenceCursor = toReferences;
-        numberCursor = toNumbers;
+    final long read(int endOfReferences, int endOfNumbers) {
+        referenceCursor = endOfReferences;
+        numberCursor = endOfNumbers;
         return takeNumber();
     }
 
@@ -157,20 +158,21 @@ abstract class EntryStack {
 
     // ---- removing
 
-    /** Removes an entry. Removing an entry other than the last leaves an unused gap. */
-    final void drop(long start, int toReferences) {
-        if (toReferences == referencesDone) {
+    /** Removes an entry. Unless it is the last, it leaves a gap: an entry without values, of the kind NOTHING. */
+    final void drop(long start, int endOfReferences) {
+        if (endOfReferences == referencesDone) {
             referencesDone = firstReference(start);
             numbersDone = firstNumber(start);
-            Arrays.fill(references, referencesDone, toReferences, null);
+            Arrays.fill(references, referencesDone, endOfReferences, null);
         } else {
-            references[toReferences - 1] = NOTHING;
-            Arrays.fill(references, firstReference(start), toReferences - 1, null);
+            references[endOfReferences - 1] = NOTHING;
+            Arrays.fill(references, firstReference(start), endOfReferences - 1, null);
         }
     }
 
     /** Removes all entries. */
     final void clear() {
+        // A short log is cleared entry by entry. A long one is filled with nulls, and so is an incomplete last entry.
         int clearedSingly = referencesDone <= MAX_CLEARED_SINGLY ? referencesDone : 0;
         clearAllButUndos(clearedSingly);
         int used = Math.max(referenceCursor, referencesDone);
@@ -194,9 +196,9 @@ abstract class EntryStack {
      * of entries at the same positions, and then need not store those references again. This matters because with G1,
      * storing a reference in an old array costs a fence.
      */
-    private void clearAllButUndos(int toReferences) {
+    private void clearAllButUndos(int endOfReferences) {
         int endOfNumbers = numbersDone;
-        for (int end = toReferences; end > 0; ) {
+        for (int end = endOfReferences; end > 0; ) {
             long start = numbers[endOfNumbers - 1];
             for (int i = firstReference(start); i < end - 1; i++) {
                 references[i] = null;

@@ -16,20 +16,21 @@ import java.util.stream.Stream;
  * aliases and cycles, and references held elsewhere stay valid. Immutable values are shared. A {@link Codec} saves one
  * family of types, and a {@link CaptureLayout} lists the codecs of a class.
  *
- * <p><b>Order of restoring.</b> Fields, arrays, lists and queues can be written without calling other objects.
- * Inserting into a hash table or a tree calls the key's {@code hashCode} or comparison, which may depend on anything
- * reachable from the key: fields that the failed call changed, and other hash tables that are not restored yet. The
- * graph does not reveal the right order, since {@code equals} and {@code hashCode} use only a part of it, and the whole
- * is usually cyclic (a child refers to its parent, which holds it in a set). So restoring iterates to a fixed point: a
- * pass examines all objects, the independent ones first, and writes those that do not {@linkplain Codec#holds match}
- * their saved contents. Passes repeat until one writes nothing. A table matches when it has the saved entries
- * <i>and</i> finds each of them. Passes alternate between reverse and forward order of discovery, so tables that are
- * nested in either order are correct after two passes.
+ * <p><b>Order of restoring.</b> Fields, arrays, lists and queues are <i>independent</i>: they can be written without
+ * calling other objects. Hash tables and trees, <i>tables</i> for short, are <i>dependent</i>. Inserting into one calls
+ * the key's {@code hashCode} or comparison, which may depend on anything reachable from the key: fields that the failed
+ * call changed, and other hash tables that are not restored yet. The graph does not reveal the right order, since
+ * {@code equals} and {@code hashCode} use only a part of it, and the whole is usually cyclic (a child refers to its
+ * parent, which holds it in a set). So restoring iterates to a fixed point: a pass examines all objects, the
+ * independent ones first, and writes those that do not {@linkplain Codec#holds match} their saved contents. Passes
+ * repeat until one writes nothing. A table matches when it has the saved entries <i>and</i> finds each of them. Passes
+ * alternate between reverse and forward order of discovery, so tables that are nested in either order are correct after
+ * two passes.
  *
  * <p><b>Termination.</b> If {@code hashCode} terminates, the relation "the hash of a key of A depends on the contents
- * of B" has no cycles. So at least one of the tables that a pass writes depends on none of the others, and is correct
- * after that pass, unless it cannot be restored at all. If two successive passes write the same tables, each of them
- * cannot be restored, or depends on one that cannot. Those are reported, and everything else is correct. Restoring
+ * of B" has no cycles. So each pass writes at least one table that depends on no other wrong one, and fixes it for
+ * good if it can be restored at all. Two successive passes that write the same tables have therefore fixed all that can
+ * be fixed. The remaining tables are reported. Restoring
  * calls the overridden mutators of an application's collections; the next pass undoes their side effects.
  *
  * <p>As a consequence, unchanged objects are not written: a map that the call only read keeps its table, and iterators
@@ -62,7 +63,7 @@ final class GraphSnapshot extends Several {
 
     private final List<Saved<?, ?>> independent = new ArrayList<>();
 
-    /** The contents that depend on other objects, in reverse order of discovery until {@link #restore} runs. */
+    /** The tables, at first in reverse order of discovery. {@link #restore} reverses the list between its passes. */
     private final List<Saved<?, ?>> dependent = new ArrayList<>();
 
     private final List<Unsaved> unsaved;
@@ -125,23 +126,24 @@ final class GraphSnapshot extends Several {
     }
 
     /**
-     * Returns this snapshot without tracked collections, and with the current contents of arrays and woven objects. All
-     * of these may have logged changes before they were copied.
+     * Returns the version of this restored snapshot that the enclosing scope can inherit. Tracked collections, arrays
+     * and woven objects may have logged changes before they were copied. The rollback has undone those too, so their
+     * copies are out of date: the collections are left out, and the others are copied again.
      */
     GraphSnapshot withoutLogged() {
-        List<Saved<?, ?>> others = new ArrayList<>(independent);
-        others.addAll(dependent);
+        List<Saved<?, ?>> contents = new ArrayList<>(independent);
+        contents.addAll(dependent);
         // The constructor expects the order of discovery, and reverses the dependent contents again.
-        Collections.reverse(others.subList(independent.size(), others.size()));
-        boolean any = others.removeIf(each -> each.object() instanceof TrackedCollection);
-        for (int i = 0; i < others.size(); i++) {
-            Object object = others.get(i).object();
+        Collections.reverse(contents.subList(independent.size(), contents.size()));
+        boolean differs = contents.removeIf(each -> each.object() instanceof TrackedCollection);
+        for (int i = 0; i < contents.size(); i++) {
+            Object object = contents.get(i).object();
             if (object instanceof Tracked || object.getClass().isArray()) {
-                others.set(i, others.get(i).copyAgain());
-                any = true;
+                contents.set(i, contents.get(i).copyAgain());
+                differs = true;
             }
         }
-        return any ? new GraphSnapshot(others, unsaved, others.size()) : this;
+        return differs ? new GraphSnapshot(contents, unsaved, contents.size()) : this;
     }
 
     /** Returns whether the set contains every object of this snapshot. */
@@ -162,7 +164,7 @@ final class GraphSnapshot extends Several {
 
     /** Restores all objects, and returns the failures. */
     List<RestoreFailure> restore() {
-        Set<Saved<?, ?>> before = Set.of();
+        Set<Saved<?, ?>> writtenInLastPass = Set.of();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
             Set<Saved<?, ?>> written = new HashSet<>();
             restoreChanged(independent, written);
@@ -170,10 +172,10 @@ final class GraphSnapshot extends Several {
             if (written.isEmpty()) {
                 return List.of();
             }
-            if (written.equals(before)) {
+            if (written.equals(writtenInLastPass)) {
                 break;
             }
-            before = written;
+            writtenInLastPass = written;
             Collections.reverse(dependent);
         }
         // Restore the independent objects once more, since the last pass may have changed them by calling overridden
@@ -192,8 +194,8 @@ final class GraphSnapshot extends Several {
     }
 
     /**
-     * Returns a snapshot of the objects whose contents depend on other objects, excluding the objects in the given set.
-     * {@link Rollback} restores those a second time if the first has failed, once the entries of their keys are undone.
+     * Returns a snapshot of only the tables, except those in the given set. If {@link #restore} has failed,
+     * {@link Rollback} tries them again once it has restored their keys from the undo log.
      */
     GraphSnapshot dependentExcept(Set<Object> others) {
         return new GraphSnapshot(
@@ -204,7 +206,7 @@ final class GraphSnapshot extends Several {
                 0);
     }
 
-    /** Returns the restore failures of the objects whose contents do not depend on other objects. */
+    /** Returns the failures of {@link #restore} that such a retry of the tables cannot fix. */
     List<RestoreFailure> independentFailures() {
         return new GraphSnapshot(independent, List.of(), 0).failures();
     }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Each atomic call locks its receiver and arguments by {@link #enter}.
- *   <li>A nested checkpointed call locks its receiver itself. At its end it passes the lock to {@link #keep} instead of
- *       releasing it. Either way, a lock is in {@code locks} once, and one hold of it remains for the transaction.
+ *   <li>A nested checkpointed call locks its receiver itself. At its end it passes the lock to {@link #adopt} instead
+ *       of releasing it. Either way, a lock is in {@code locks} once, and one hold of it remains for the transaction.
  *   <li>The outermost scope calls {@link #commit} or rolls back, and the undo log then calls {@link #release}.
  * </ol>
  *
@@ -74,10 +74,10 @@ public abstract class HeldLocks {
      * Keeps the locked objects reachable. A lock does not refer to its object, and a durable object that was garbage
      * collected would be loaded again.
      */
-    private final List<Object> retained = new ArrayList<>();
+    private final List<Object> lockedObjects = new ArrayList<>();
 
     /** How long a call may wait for a lock; see {@link #setLockTimeoutIfAbsent}. */
-    private long limitNanos;
+    private long lockTimeoutNanos;
 
     private boolean hasLockTimeout;
 
@@ -106,8 +106,8 @@ public abstract class HeldLocks {
     protected abstract void takeBack();
 
     /**
-     * Called when a nested call has changed an object that {@linkplain CommitListener#joinsTransactions joins} database
-     * transactions.
+     * Lets the transaction count the nested calls that have changed an object which {@linkplain
+     * CommitListener#joinsTransactions joins} database transactions.
      */
     @Internal
     protected void joinedCallChanged() {}
@@ -158,7 +158,7 @@ public abstract class HeldLocks {
         }
     }
 
-    /** Excludes other processes from consecutive shared objects at once. Returns how many objects are dealt with. */
+    /** Excludes other processes from consecutive shared objects at once. Returns the size of that group, at least 1. */
     private int reserve(List<Object> objects, int from) {
         if (InstanceLock.of(objects.get(from)).residence() == null) {
             return 1;
@@ -172,7 +172,7 @@ public abstract class HeldLocks {
             }
             shared.add(residence);
         }
-        return shared.size() < 2 ? 1 : shared.get(0).reserve(shared, limitNanos);
+        return shared.size() < 2 ? 1 : shared.get(0).reserve(shared, lockTimeoutNanos);
     }
 
     /**
@@ -184,23 +184,23 @@ public abstract class HeldLocks {
     public final void lock(Object object, Site site) {
         InstanceLock lock = InstanceLock.of(object);
         int heldBefore = lock.getHoldCount();
-        retain(object, lock);
+        keepReachable(object, lock);
         lock.enter(object, site);
         if (heldBefore == 0) {
             lock.holder(this);
         }
-        keep(lock, heldBefore);
+        adopt(lock, heldBefore);
     }
 
     /** Keeps an object reachable until the transaction ends. Called before the object is locked. */
-    final void retain(Object object, InstanceLock lock) {
+    final void keepReachable(Object object, InstanceLock lock) {
         if (!lock.isHeldByCurrentThread()) {
-            retained.add(object);
+            lockedObjects.add(object);
         }
     }
 
-    /** Takes over the lock of a nested call that has ended, unless the transaction already holds it. */
-    final void keep(InstanceLock lock, int heldBefore) {
+    /** Takes over a lock that a call has acquired. If the transaction has it already, the call's hold is released. */
+    final void adopt(InstanceLock lock, int heldBefore) {
         if (heldBefore == 0 && lock.isHeldByCurrentThread()) {
             try {
                 locks.add(lock);
@@ -212,18 +212,21 @@ public abstract class HeldLocks {
         lock.leave(Math.max(heldBefore, 1)); // One hold remains, for the transaction.
     }
 
-    /** Locks an object of this process if its lock can be {@linkplain #borrow borrowed}, and returns whether it has. */
+    /**
+     * Like {@link #borrow}, but the transaction then holds the lock until it ends. A commit uses this for an object of
+     * this process that may contain a changed part. Returns false if a call holds the lock.
+     */
     @Internal
     public final boolean lockIfIdle(Object object, Predicate<Thread> isBackground, Object name) {
         InstanceLock lock = InstanceLock.of(object);
         int heldBefore = lock.getHoldCount();
-        retain(object, lock);
+        keepReachable(object, lock);
         if (!borrow(lock, isBackground, name)) {
             return false;
         }
         lock.countCall();
         lock.holder(this);
-        keep(lock, heldBefore);
+        adopt(lock, heldBefore);
         return true;
     }
 
@@ -248,7 +251,7 @@ public abstract class HeldLocks {
                 if (isHeldByCall) {
                     return false;
                 }
-                if (owner != null && clock.nanoTime() - began >= limitNanos) {
+                if (owner != null && clock.nanoTime() - began >= lockTimeoutNanos) {
                     throw new LockTimeoutException(this + " was rolled back: it must search " + name
                             + " for a moved part, and thread " + owner.getName() + " has held that object for too"
                             + " long. Put @Retry on the atomic method, or raise its @Atomic(lockTimeout)");
@@ -314,6 +317,7 @@ public abstract class HeldLocks {
         }
     }
 
+    /** A final field is no state if it refers to a constant, or to a checkpointed object, which has its own lock. */
     private static boolean isState(Field field) {
         if (field.isSynthetic() || !FollowedFields.isState(field)) {
             return false;
@@ -329,8 +333,8 @@ public abstract class HeldLocks {
     // ---- releasing locks
 
     /**
-     * Releases all locks. Called when the outermost call has ended. Each listener is notified first, and makes the
-     * caller wait until the changes that the transaction may have read are durable.
+     * Releases all locks. Called when the outermost call has ended. Each listener is notified first; {@code SAFE}
+     * makes the caller wait until the changes that the transaction may have read are durable.
      */
     final void release() {
         for (int i = locks.size() - 1; i >= 0; i--) {
@@ -338,31 +342,33 @@ public abstract class HeldLocks {
             locks.get(i).leave(/* heldBefore= */ 0);
         }
         locks.clear();
-        Reference.reachabilityFence(retained);
-        retained.clear();
+        Reference.reachabilityFence(lockedObjects);
+        lockedObjects.clear();
     }
 
     /**
      * Releases the shared objects that were locked after a savepoint, because the rollback to it has released their
      * rows. A later call locks them again, and so sees the changes of other processes.
+     *
+     * @param locksBefore the {@link #lockCount} at the savepoint
      */
-    final void releaseSharedFrom(int count) {
-        for (int i = locks.size() - 1; i >= count; i--) {
+    final void releaseSharedFrom(int locksBefore) {
+        for (int i = locks.size() - 1; i >= locksBefore; i--) {
             Residence residence = locks.get(i).residence();
             if (residence != null && residence.followsSavepoints()) {
                 InstanceLock lock = locks.remove(i);
                 lock.notifyLeaving(Answer.SAFE, /* site= */ null);
                 lock.leave(/* heldBefore= */ 0);
                 residence.leaveRolledBack();
-                keepers.clear();
+                keepers.clear(); // The later locks have moved, so holds() indexes them again.
                 indexedLocks = 0;
             }
         }
     }
 
     /** Returns whether {@link #releaseSharedFrom} would release an object. */
-    final boolean hasSharedFrom(int count) {
-        for (int i = count; i < locks.size(); i++) {
+    final boolean hasSharedFrom(int locksBefore) {
+        for (int i = locksBefore; i < locks.size(); i++) {
             Residence residence = locks.get(i).residence();
             if (residence != null && residence.followsSavepoints()) {
                 return true;
@@ -403,7 +409,7 @@ public abstract class HeldLocks {
     /** Sets how long a call may wait for a lock, unless an enclosing call has already set that timeout. */
     final void setLockTimeoutIfAbsent(long nanos) {
         if (!hasLockTimeout) {
-            limitNanos = nanos;
+            lockTimeoutNanos = nanos;
             hasLockTimeout = true;
         }
     }
@@ -416,8 +422,8 @@ public abstract class HeldLocks {
         hasLockTimeout = false;
     }
 
-    final long limitNanos() {
-        return limitNanos;
+    final long lockTimeoutNanos() {
+        return lockTimeoutNanos;
     }
 
     // ---- rejecting calls and changes
@@ -438,17 +444,17 @@ public abstract class HeldLocks {
         }
     }
 
-    /** Returns why the running code must not change an object; null if it may. */
-    final @Nullable String refusalOfChanges(@Nullable CommitListener object) {
-        if (object == null || !object.joinsTransactions()) {
+    /** Returns why the running code must not change a listener's object; null if it may. */
+    final @Nullable String refusalOfChanges(@Nullable CommitListener listener) {
+        if (listener == null || !listener.joinsTransactions()) {
             return null;
         }
         return isSuspended() ? SUSPENDED : innerTransactionRefusal();
     }
 
-    /** Returns whether an object joins transactions, and this one is suspended. */
-    private boolean isSuspendedFor(@Nullable CommitListener object) {
-        return object != null && object.joinsTransactions() && isSuspended();
+    /** Returns whether a listener's object joins transactions, and this transaction is suspended. */
+    private boolean isSuspendedFor(@Nullable CommitListener listener) {
+        return listener != null && listener.joinsTransactions() && isSuspended();
     }
 
     // ---- savepoints
@@ -462,8 +468,9 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Returns a value that differs from an earlier one if this transaction has made a call or a change in between. A
-     * repeated write of the running method counts only if a savepoint was set since its last write.
+     * Returns a value that differs from an earlier one if this transaction has made a call or a change in between. The
+     * savepoints of a JDBC connection compare these values. If the running method writes to an object again, that
+     * counts only if a savepoint was set since its last write.
      *
      * @return null if this thread is not logging the changes of this transaction
      */
@@ -473,7 +480,7 @@ public abstract class HeldLocks {
         return log == null ? null : ScopeSavepoint.progress(log);
     }
 
-    /** Returns whether this is the transaction of this thread, and no call is running within its outermost scope. */
+    /** Returns whether this is the thread's transaction, and only savepoints are open within its outermost scope. */
     @Internal
     public final boolean isBetweenCalls() {
         return current() == this

@@ -169,7 +169,7 @@ public final class InstanceLock extends ReentrantLock {
     private void enterShared(Residence shared, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
-            shared.enter(unit == null ? NOT_ATOMIC : unit.limitNanos(), () -> acquireLocally(object, site));
+            shared.enter(unit == null ? NOT_ATOMIC : unit.lockTimeoutNanos(), () -> acquireLocally(object, site));
         } catch (Throwable failure) {
             leave(/* heldBefore= */ 0); // The residence may fail after it has taken the lock.
             throw failure;
@@ -355,7 +355,7 @@ public final class InstanceLock extends ReentrantLock {
         boolean interrupted = false;
         try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for the end of a checkpointed call")) {
             while (true) {
-                long left = limit.left(clock.nanoTime());
+                long left = limit.updateRemaining(clock.nanoTime());
                 if (left <= 0) {
                     return false;
                 }
@@ -392,14 +392,14 @@ public final class InstanceLock extends ReentrantLock {
             this.lock = lock;
         }
 
-        /** Returns the nanoseconds that remain at the given time. */
-        long left(long now) {
+        /** Restarts the time if the holder has changed, and returns the nanoseconds that remain. */
+        long updateRemaining(long now) {
             HeldLocks currentHolder = lock.holder();
             if (currentHolder != lastHolder) {
                 lastHolder = currentHolder;
                 since = now;
             }
-            return currentHolder == null ? Long.MAX_VALUE : since + currentHolder.limitNanos() - now;
+            return currentHolder == null ? Long.MAX_VALUE : since + currentHolder.lockTimeoutNanos() - now;
         }
     }
 

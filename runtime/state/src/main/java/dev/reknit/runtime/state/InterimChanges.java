@@ -45,7 +45,7 @@ final class InterimChanges {
         if (reportedUpTo == INACTIVE) {
             reportedUpTo = 0;
         }
-        report();
+        reportNewEntries();
         log.invalidateStamps();
     }
 
@@ -81,11 +81,12 @@ final class InterimChanges {
 
     /** Reports the entries of a nested scope before it transfers them to the enclosing scope, which may drop some. */
     void beforeHandOver(LogScope scope) {
+        // If all unreported entries are those of a journaled call, its record covers them.
         boolean areAllNewEntriesJournaled = scope.isJournaled() && reportedUpTo >= scope.start();
         if (areAllNewEntriesJournaled) {
             reportJournaledCall(scope);
         } else {
-            report();
+            reportNewEntries();
         }
     }
 
@@ -110,7 +111,7 @@ final class InterimChanges {
     }
 
     /** Reports the new entries, up to the end of the log, to the listener of each object that has an open scope. */
-    private void report() {
+    private void reportNewEntries() {
         if (reportedUpTo == log.mark() && writtenAgain.isEmpty() && accessedAgain.isEmpty()) {
             return;
         }
@@ -119,7 +120,7 @@ final class InterimChanges {
             LogScope scope = log.scope(i);
             CommitListener listener = scope.listener();
             if (listener != null && scope.outermostOnItsObject() == scope) {
-                listener.changedSoFar(to -> report(Math.max(reportedUpTo, scope.start()), to));
+                listener.changedSoFar(to -> enumerateChanges(Math.max(reportedUpTo, scope.start()), to));
             }
         }
         reportedUpTo = log.mark();
@@ -127,7 +128,7 @@ final class InterimChanges {
         log.arrays().forgetLast();
     }
 
-    private void report(int from, ChangedObjects to) {
+    private void enumerateChanges(int from, ChangedObjects to) {
         log.changedSince(from, to);
         writtenAgain.forEach(to::changed);
         accessedAgain.forEach(to::copied); // As with a new copy, an access does not prove a change.

@@ -202,7 +202,7 @@ public abstract class Keeper {
 
     /** Returns the number in a claim; 0 if the claim has none, or this keeper cannot have issued it. */
     final long numberIn(long claim) {
-        long number = (claim & NUMBER_MASK) ^ salt;
+        long number = (claim & NUMBER_MASK) ^ salt; // A claim without a number yields the salt itself.
         return keeperId(claim) == id && number != salt && number <= highestNumber ? number : 0;
     }
 
@@ -302,7 +302,7 @@ public abstract class Keeper {
         synchronized (markLock(object)) {
             mark = object.reknit$mark();
             if (!has(mark, WATCHED)) {
-                return;
+                return; // Another writer has reported the object already.
             }
             owner = of(object);
             if (owner != null && UndoLog.isRollingBack(owner)) {
@@ -361,7 +361,11 @@ public abstract class Keeper {
      */
     public static void written(Marked collection, @Nullable Object key) {
         Keeper keeper = isShared(collection) ? null : of(collection);
-        if (keeper == null || (!UndoLog.isRollingBack(keeper) && !keeper.told(collection, key))) {
+        if (keeper != null && UndoLog.isRollingBack(keeper)) {
+            return;
+        }
+        boolean isKeyRecorded = keeper != null && keeper.told(collection, key);
+        if (!isKeyRecorded) {
             written(collection);
         }
     }
@@ -396,7 +400,8 @@ public abstract class Keeper {
             return;
         }
         Keeper keeper = of(holder);
-        if (keeper == null || !keeper.handedOut(holder, part)) {
+        boolean wantsNextExposure = keeper != null && keeper.handedOut(holder, part);
+        if (!wantsNextExposure) {
             synchronized (markLock(holder)) {
                 holder.reknit$mark(holder.reknit$mark() & ~REPORTS_EXPOSURE);
             }
@@ -496,7 +501,7 @@ public abstract class Keeper {
     // ---- sharing objects with other keepers
 
     /**
-     * Becomes a sharer without a number, if another keeper owns an object.
+     * Makes this keeper a sharer without a number, if another keeper owns an object.
      *
      * @return whether another keeper owns the object
      */
@@ -545,7 +550,7 @@ public abstract class Keeper {
     /** Releases an object that the state no longer refers to. If this keeper owns it, a sharer becomes the owner. */
     public final void release(Object part) {
         synchronized (markLock(part)) {
-            boolean isShared = Sharers.remove(part, id);
+            boolean isShared = Sharers.remove(part, id); // Whether other sharers remain.
             if (part instanceof Marked object) {
                 long mark = object.reknit$mark();
                 List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
@@ -577,7 +582,8 @@ public abstract class Keeper {
     }
 
     /**
-     * Returns the open keepers other than the owner whose states may refer to an object. The list may be out of date.
+     * Returns the sharers of an object that are not closed. If none is left, the object's {@code SHARED} flag is
+     * cleared. The list may be out of date.
      */
     public static List<Keeper> sharing(Object object) {
         if (!(object instanceof Marked marked && isShared(marked))) {
@@ -741,7 +747,7 @@ public abstract class Keeper {
         return bound(object, claim);
     }
 
-    /** Drops the flags, and XORs the rest with the object's spread identity hash, unless there is no number. */
+    /** Drops the flags, and XORs the rest with the identity hash if there is a number. Both encodes and decodes. */
     private static long bound(Marked object, long mark) {
         long bits = mark & ~FLAGS;
         return (bits & NUMBER_MASK) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * if one of its first elements is an untracked part, such as an array or date of the state.
  */
 final class KeptParts {
-    /** The bound of a search: the number of references that it follows. */
+    /** The <i>budget</i> of a search: the number of references that it follows. */
     private static final int MAX_REFERENCES = 128;
     /** How many of the first elements of an oversized collection are tested. */
     private static final int SAMPLE = 16;
@@ -79,9 +79,13 @@ final class KeptParts {
      * The kind of a class. It is computed once per class, since a failing {@code instanceof} with an interface is slow.
      */
     private enum Kind {
+        /** Immutable, or never state. */
         VALUE,
+        /** Has a mark, which shows whose part it is. Includes the tracked collections. */
         WOVEN,
+        /** A class of the JDK, an array or a proxy. Its fields are closed, so it is read through known methods. */
         OF_JDK,
+        /** Any other class. Only its fields are read, since its methods are the code of a library or service. */
         UNWOVEN;
 
         static Kind of(Class<?> type) {
@@ -115,6 +119,7 @@ final class KeptParts {
             return found;
         }
 
+        /** Collections are read by their methods. Class loaders and loggers are infrastructure, and are left out. */
         private static boolean isSearched(Class<?> type) {
             return !TypeRules.isJdk(type)
                     && !TrackedCollection.class.isAssignableFrom(type)
@@ -140,9 +145,9 @@ final class KeptParts {
     static List<Object> in(Object holder, List<StateParts> states) {
         KeptParts search = new KeptParts(states);
         if (holder instanceof Class<?> type) {
-            search.read(REFERENCES.get(type).ofClass(), null);
+            search.queueFields(REFERENCES.get(type).ofClass(), null);
         } else {
-            search.follow(holder);
+            search.queueContents(holder);
         }
         List<Object> parts = new ArrayList<>();
         for (int i = 0; i < search.reached.size(); i++) {
@@ -151,6 +156,7 @@ final class KeptParts {
         return parts;
     }
 
+    /** Adds an object to the result if it is a part, and queues the objects behind it as its {@link Kind} allows. */
     private void visit(Object object, List<Object> parts) {
         References references = REFERENCES.get(object.getClass());
         if (references.kind() == Kind.VALUE || !seen.add(object)) {
@@ -163,9 +169,9 @@ final class KeptParts {
             parts.add(storage);
         }
         if (references.kind() == Kind.UNWOVEN) {
-            read(references.ofInstances(), object);
+            queueFields(references.ofInstances(), object);
         } else if (budget > 0 && (references.kind() == Kind.OF_JDK || shouldEnter(object, isPart))) {
-            follow(storage);
+            queueContents(storage);
         }
     }
 
@@ -175,21 +181,21 @@ final class KeptParts {
     }
 
     /** Queues the objects to which an object refers: its elements, its value, or its fields. */
-    private void follow(Object object) {
+    private void queueContents(Object object) {
         if (object instanceof Object[] array) {
-            addAll(object, Arrays.asList(array));
+            queueElements(object, Arrays.asList(array));
         } else if (object instanceof Collection<?> all && isPlain(all)) {
-            addAll(object, all);
+            queueElements(object, all);
         } else if (object instanceof Map<?, ?> map && isPlain(map)) {
-            addAll(object, map.values());
+            queueElements(object, map.values());
         } else if (object instanceof AtomicReference<?> reference) {
-            add(reference.get());
+            queue(reference.get());
         } else if (object instanceof Optional<?> optional) {
-            add(optional.orElse(null));
+            queue(optional.orElse(null));
         } else if (Proxy.isProxyClass(object.getClass())) {
-            add(Proxy.getInvocationHandler(object));
+            queue(Proxy.getInvocationHandler(object));
         } else {
-            read(REFERENCES.get(object.getClass()).ofInstances(), object);
+            queueFields(REFERENCES.get(object.getClass()).ofInstances(), object);
         }
     }
 
@@ -199,11 +205,15 @@ final class KeptParts {
                 || collection.getClass().getName().startsWith("java.util.ImmutableCollections");
     }
 
-    private void addAll(Object container, Collection<?> elements) {
+    /**
+     * Queues all elements if the budget suffices. Otherwise it queues only the untracked parts among them, beyond the
+     * budget, and none if the collection is itself a part, which is then in the result already.
+     */
+    private void queueElements(Object container, Collection<?> elements) {
         try {
             if (elements.size() <= budget) {
                 for (Iterator<?> each = elements.iterator(); budget > 0 && each.hasNext(); ) {
-                    add(each.next());
+                    queue(each.next());
                 }
             } else if (!StateParts.isKnown(states, container) && startsWithUntrackedPart(elements)) {
                 for (Object each : elements) {
@@ -233,19 +243,22 @@ final class KeptParts {
                 && StateParts.isKnown(states, object);
     }
 
-    private void read(List<Field> fields, @Nullable Object object) {
+    private void queueFields(List<Field> fields, @Nullable Object object) {
         try {
             for (int i = 0; i < fields.size() && budget > 0; i++) {
-                add(fields.get(i).get(object));
+                queue(fields.get(i).get(object));
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }
     }
 
-    private void add(@Nullable Object reference) {
-        if (reference != null && budget-- > 0) {
-            reached.add(reference);
+    private void queue(@Nullable Object reference) {
+        if (reference != null) {
+            budget--;
+            if (budget >= 0) {
+                reached.add(reference);
+            }
         }
     }
 }

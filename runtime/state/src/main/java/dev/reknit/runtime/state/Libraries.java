@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Distinguishes the classes of libraries from those of the application. In the application, {@code transient} excludes
  * a field from the state. A library uses it for contents that its serialized form writes by other means.
  *
- * <p>A class belongs to the application if it is woven as state, and otherwise to a library. Thread-safe.
+ * <p>A class belongs to the application if it is woven as state, and otherwise to a library. The sections below answer
+ * whether a class is a library's, which fields of a library's class are state, and when its objects need a copy.
+ * Thread-safe.
  */
 final class Libraries {
     /** The constant that the weaver adds to a class whose objects can be saved. */
@@ -104,14 +106,15 @@ final class Libraries {
 
     /**
      * Returns whether an unwoven class still counts as the application's, because it was compiled together with a
-     * checkpointed class that is never saved. The weaver may leave the state of such a class unwoven, so a common jar
-     * or folder serves as evidence. A jar that also contains Reknit does not count, since it bundles libraries.
+     * checkpointed class that is never saved. The weaver may leave the state of such a class unwoven, so other evidence
+     * serves: the type is a superclass of the checkpointed class, has a matching package, is a nestmate, or has the
+     * same jar or folder. A jar that also contains Reknit does not count, since it bundles libraries.
      *
-     * @param byPackage whether the {@link PackageRule} applies too
+     * @param byPackage whether a package that the {@link PackageRule} selects is evidence
      */
     static boolean isCompiledWith(Class<?> type, Class<?> checkpointed, boolean byPackage) {
         if (declaredFields(checkpointed).anyMatch(each -> each.getName().equals(SAVEABLE_MARKER))) {
-            return false;
+            return false; // The checkpointed class can be saved.
         }
         String location = location(checkpointed);
         return type.isAssignableFrom(checkpointed)
@@ -178,7 +181,8 @@ final class Libraries {
 
     /**
      * Returns whether an object is a library object that is a known part of the state. Barriers see every use of such
-     * an object, so a call need not copy it in advance.
+     * an object, so a call need not copy it in advance. This applies only to a call that also copies the parts among
+     * its arguments, and whose object is not replicated.
      */
     static boolean isCopiedOnUse(Object object, @Nullable CommitListener owner) {
         if (owner == null || !hasLibraryState(object.getClass())) {

@@ -53,7 +53,7 @@ final class LockWait {
     private final long began = clock.nanoTime();
 
     /** Limits the wait of a call outside a transaction, if a transaction holds the lock. */
-    private final HolderLimit limit;
+    private final HolderLimit holderLimit;
 
     /** The owner of the lock, if it is blocked on a monitor that the JVM does not identify; otherwise null. */
     private @Nullable Thread suspect;
@@ -62,7 +62,7 @@ final class LockWait {
 
     LockWait(InstanceLock lock, Object object, Site site) {
         this.lock = lock;
-        this.limit = new HolderLimit(lock);
+        this.holderLimit = new HolderLimit(lock);
         this.object = object;
         this.site = site;
         this.hasMonitor = Thread.holdsLock(object);
@@ -107,12 +107,21 @@ final class LockWait {
      * @throws CheckpointDeadlockException if waiting would deadlock
      */
     void awaitRelease() {
-        if (!hasMonitor && await(this::ownerAwaitsNotification)) {
+        if (hasMonitor) {
+            return; // The thread will not block on the monitor.
+        }
+        boolean isAcquired = await(this::ownerAwaitsNotification);
+        if (isAcquired) {
             lock.unlock();
         }
     }
 
-    /** Returns true if the lock was acquired, and false if the call may proceed without it. */
+    /**
+     * Waits for the lock in pauses of growing length. Before each pause it tries the bypass, and after each it checks
+     * for a deadlock and the timeout.
+     *
+     * @return true if the lock was acquired, and false if the call may proceed without it
+     */
     private boolean await(Bypass bypass) {
         Waiter waiter = registerWaiter();
         boolean interrupted = false;
@@ -121,7 +130,7 @@ final class LockWait {
         long now = began;
         try {
             while (true) {
-                if (mayBypass(bypass)) {
+                if (tryBypass(bypass)) {
                     return false;
                 }
                 try {
@@ -132,17 +141,16 @@ final class LockWait {
                     interrupted = true;
                     continue;
                 }
-                // The lock is still held: check for a deadlock, then for the timeout, and report a long wait once.
                 List<String> cycle = confirmedCycle(waiter);
-                if (!cycle.isEmpty() && mayBypass(bypass)) {
-                    return false; // The cycle is only the owner waiting for this thread's monitor.
+                if (!cycle.isEmpty() && tryBypass(bypass)) {
+                    return false; // The owner has begun to wait for this thread's monitor since the first try.
                 }
                 throwIfDeadlocked(cycle);
                 pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
                 now = clock.nanoTime();
-                checkSuspect(now);
+                followSuspect(now);
                 if (remainingNanos(now) <= 0) {
-                    throw tooLong(now);
+                    throw timeoutException(now);
                 }
                 if (!reported && now - began >= LONG_WAIT_NANOS) {
                     reported = true;
@@ -159,24 +167,25 @@ final class LockWait {
 
     /** Returns the remaining time to wait, in nanoseconds. */
     private long remainingNanos(long now) {
-        return unit == null ? limit.left(now) : began + unit.limitNanos() - now;
+        return unit == null ? holderLimit.updateRemaining(now) : began + unit.lockTimeoutNanos() - now;
     }
 
     // ---- proceeding without the lock
 
-    /** A condition under which a call may proceed although another thread holds the lock. */
+    /** A way for a call to proceed although another thread holds the lock. */
     private interface Bypass {
-        boolean applies(Thread owner);
+        /** Returns whether the call may proceed. If so, this may have prepared the owner's call for that. */
+        boolean tryPass(Thread owner);
     }
 
-    private boolean mayBypass(Bypass bypass) {
+    private boolean tryBypass(Bypass bypass) {
         Thread owner = lock.owner();
-        return owner != null && owner.getState() != Thread.State.RUNNABLE && bypass.applies(owner);
+        return owner != null && owner.getState() != Thread.State.RUNNABLE && bypass.tryPass(owner);
     }
 
     /**
-     * Returns whether the owner can be overtaken: it waits for the monitor that this thread holds, so it can neither
-     * proceed nor release the lock.
+     * Overtakes the owner if it waits for the monitor that this thread holds, and so can neither proceed nor release
+     * the lock. Returns whether this thread may proceed.
      */
     private boolean tryOvertakeOwner(Thread owner) {
         return hasMonitor
@@ -192,7 +201,7 @@ final class LockWait {
         return log != null
                 && log.unit() == null
                 && call != null
-                && call.start() == log.mark()
+                && call.start() == log.mark() // The undo log has not grown.
                 && call.discardUnchangedTouches();
     }
 
@@ -203,7 +212,7 @@ final class LockWait {
 
     // ---- deadlocks
 
-    /** Registers this thread as waiting, and throws if that closes a cycle of object locks. */
+    /** Registers this thread as waiting, and throws if that closes a cycle of registered waiters alone. */
     private Waiter registerWaiter() {
         synchronized (CYCLE_SEARCH_LOCK) {
             Waiter waiter = Waiter.begin(lock::owner, () -> "in " + site + " waits for " + name());
@@ -217,7 +226,10 @@ final class LockWait {
         }
     }
 
-    /** Searches twice, since a call that is still in {@link #registerWaiter} may be about to break the cycle itself. */
+    /**
+     * Searches for a cycle that may also include monitors and other locks. If it finds one, it searches again under the
+     * search lock, since a call that is still in {@link #registerWaiter} may be about to break the cycle itself.
+     */
     private static List<String> confirmedCycle(Waiter waiter) {
         if (waiter.stableCycle().isEmpty()) {
             return List.of();
@@ -240,7 +252,7 @@ final class LockWait {
      * The JVM does not report which monitor blocks a virtual thread. If the owner stays blocked for long while this
      * thread holds the object's monitor, it is most likely waiting for that monitor.
      */
-    private void checkSuspect(long now) {
+    private void followSuspect(long now) {
         Thread owner = lock.owner();
         if (!hasMonitor || owner == null || !isBlockedOnUnknownMonitor(owner)) {
             suspect = null;
@@ -282,7 +294,7 @@ final class LockWait {
         return "thread " + owner.getName() + ", " + owner.getState() + at;
     }
 
-    private LockTimeoutException tooLong(long now) {
+    private LockTimeoutException timeoutException(long now) {
         Thread owner = lock.owner();
         HeldLocks transaction = lock.holder();
         String by = owner == null

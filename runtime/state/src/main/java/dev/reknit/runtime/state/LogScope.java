@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *         <li>{@link #rollBack()}, for a trial or a savepoint.
  *       </ul>
  *   <li><b>Rollback.</b> Every rollback goes through {@link #undo}, which sets {@code undone}.
- *   <li><b>Closing.</b> Every outcome finishes in {@link #end}. It reports a commit unless {@code undone} is set, and
- *       releases the lock.
+ *   <li><b>Closing.</b> Every outcome finishes in {@link #end}. It notifies the listener of a commit unless
+ *       {@code undone} is set, and releases the lock.
  * </ol>
  *
  * <p>A <i>unit</i> is a transaction, and {@code log.mark()} is the position of the log's end.
@@ -128,7 +128,7 @@ final class LogScope extends CopyingScope {
         undone = false;
         isJournaled = false;
         isInRedoRecord = false;
-        isTimed = plan.timed() != null || (depth > 0 && log.scope(depth - 1).isTimed);
+        isTimed = plan.timedMethod() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         startPosition = log.mark();
         arrayEntriesBefore = log.arrays().entryCount();
         redundantReferences = 0;
@@ -211,7 +211,7 @@ final class LogScope extends CopyingScope {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
             if (plan.rejects().test(self, result)) {
-                undoAndReport(plan, null);
+                undoAndPublish(plan, null);
             }
         } catch (Throwable failure) {
             // Another policy's result predicate threw. It will throw again in that policy, and fail the call.
@@ -239,7 +239,7 @@ final class LogScope extends CopyingScope {
             CheckpointPlan called = Objects.requireNonNull(plan);
             if (hasResult && rejectsOrThrows(called, result)) {
                 unit.takeBack(); // Announces the rollback.
-                undoAndReport(called, null);
+                undoAndPublish(called, null);
             } else {
                 if (touches != null) { // No scope encloses this one, so retainReported is not needed.
                     withTouches(ScopeTouches::report);
@@ -261,7 +261,7 @@ final class LogScope extends CopyingScope {
         try {
             endNestedScopes();
             if (rejectsOrThrows(called, result)) {
-                undoAndReport(called, null);
+                undoAndPublish(called, null);
                 return;
             }
             withTouches(ScopeTouches::report);
@@ -274,7 +274,7 @@ final class LogScope extends CopyingScope {
             isInRedoRecord = true;
         } catch (Throwable failure) {
             try {
-                undoAndReport(called, failure);
+                undoAndPublish(called, failure);
             } catch (Throwable broken) {
                 RestoreFailure.attach(failure, broken);
             }
@@ -412,7 +412,7 @@ final class LogScope extends CopyingScope {
             CheckpointPlan called = Objects.requireNonNull(plan);
             IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
             try {
-                undoAndReport(called, refused);
+                undoAndPublish(called, refused);
             } finally {
                 end();
             }
@@ -435,8 +435,8 @@ final class LogScope extends CopyingScope {
     private void undoIfPlanSelects(Throwable failure) {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
-            if (plan.restoring().matches(failure)) {
-                undoAndReport(plan, failure);
+            if (plan.rollsBackOn().matches(failure)) {
+                undoAndPublish(plan, failure);
             }
         } catch (Throwable broken) {
             // No memory or no stack left for restoring. An outer scope, if there is one, still restores everything.
@@ -444,7 +444,8 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private void undoAndReport(CheckpointPlan plan, @Nullable Throwable failure) {
+    /** Rolls back, attaches any restore failures to the exception, and publishes the event. */
+    private void undoAndPublish(CheckpointPlan plan, @Nullable Throwable failure) {
         List<RestoreFailure> failures = new ArrayList<>(0);
         int restored = undo(failures, /* handsOver= */ true);
         if (check != null) {
@@ -539,10 +540,10 @@ final class LogScope extends CopyingScope {
 
     // ---- closing
 
-    /** Reports committed changes, passes entries and copies to the enclosing scope, and releases the lock. */
+    /** Notifies the listeners, passes entries and copies to the enclosing scope, and releases the lock. */
     private void end() {
         try {
-            reportAndHandOver();
+            notifyAndHandOver();
         } catch (Throwable failure) {
             if (depth == 0) {
                 close(); // No enclosing scope would release the lock.
@@ -556,9 +557,9 @@ final class LogScope extends CopyingScope {
      * Notifies the listeners, and updates the enclosing scope. Everything that reads this scope's entries precedes
      * {@link #handOver}, which may drop some of them. May fail for lack of heap.
      */
-    private void reportAndHandOver() {
-        if (plan != null && plan.timed() != null) {
-            TimedScopes.ending(plan.timed(), this, undone);
+    private void notifyAndHandOver() {
+        if (plan != null && plan.timedMethod() != null) {
+            TimedScopes.ending(plan.timedMethod(), this, undone);
         }
         InstanceLock held = lock;
         // Once a nested journaled call has run, InterimChanges must see each entry, for the next such call.
@@ -567,7 +568,7 @@ final class LogScope extends CopyingScope {
             log.interim().beforeHandOver(this);
         }
         if (held != null) {
-            reportOutcome(held);
+            notifyListeners(held);
         }
         if (depth > 0 && !undone) {
             handOver();
@@ -588,7 +589,7 @@ final class LogScope extends CopyingScope {
     }
 
     /** Notifies the receiver's listener, the keepers of other changed objects, and the transaction. */
-    private void reportOutcome(InstanceLock held) {
+    private void notifyListeners(InstanceLock held) {
         if (!undone) {
             boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
             if (!isReadOnly) {
@@ -606,6 +607,7 @@ final class LogScope extends CopyingScope {
         // Only the outermost call on an object releases its lock, and only outside a transaction.
         if (heldBefore == 0 && held.listener() != null && unit == null) {
             CheckpointPlan called = Objects.requireNonNull(plan);
+            // After a rollback, the caller always waits until the changes that it may have read are durable.
             held.notifyLeaving(undone ? Answer.SAFE : called.answer(), called.site());
         }
     }

@@ -246,16 +246,16 @@ final class LoggedEntries {
      * Returns the woven objects that the entries from a log position on refer to, including objects that were removed
      * from the state.
      */
-    List<Object> holders(int from) {
-        List<Object> holders = new ArrayList<>();
+    List<Object> wovenObjectsSince(int from) {
+        List<Object> woven = new ArrayList<>();
         for (int i = from; i < log.mark(); i++) {
             Object reference = log.references[i];
             for (Object each : reference instanceof Object[] many ? many : new Object[] {reference}) {
                 if (each instanceof Tracked) {
-                    holders.add(each);
+                    woven.add(each);
                 }
             }
         }
-        return holders;
+        return woven;
     }
 }

@@ -67,12 +67,12 @@ record NodePair(
      * may differ, but those objects must be equal, so the result is not internal.
      */
     NodePair applicationElements() {
-        CopyNode one = applicationElements(actual);
-        CopyNode other = applicationElements(expected);
+        CopyNode one = setOfApplicationObjects(actual);
+        CopyNode other = setOfApplicationObjects(expected);
         return new NodePair(parent, step, one, other, behindFinals, /* internal= */ false, guessed);
     }
 
-    private static CopyNode applicationElements(CopyNode array) {
+    private static CopyNode setOfApplicationObjects(CopyNode array) {
         CopyNode bag = new CopyNode(null);
         bag.kind = Kind.SET;
         array.elements.stream().filter(each -> each.isApplicationObject).forEach(bag.elements::add);

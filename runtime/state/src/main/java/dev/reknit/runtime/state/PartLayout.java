@@ -77,8 +77,9 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
     }
 
     /**
-     * Returns this layout without the {@link InternalsCodec}, for a walk that itself copies the objects inside a
-     * library object. The codec stays if the object's serialized form writes those contents.
+     * Returns this layout for a walk that itself copies the objects inside a library object, and so needs no
+     * {@link InternalsCodec}. That codec stays if the object's serialized form writes those contents: they are then
+     * saved with the object, which must count as changed if any of them has changed.
      */
     PartLayout forWalk(Object object) {
         if (role != Role.UNWOVEN || (object instanceof Serializable && Libraries.writesContents(object.getClass()))) {
@@ -140,9 +141,10 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
 
     /** Examines a class outside the JDK. Its codecs cover the contents of its JDK superclass, and its own fields. */
     private static PartLayout ofApplication(Class<?> type) {
-        List<Field> fields = new ArrayList<>();
-        Class<?> jdkSuperclass = collectFields(type, fields);
-        List<Codec<?, ?>> codecs = new ArrayList<>(ofJdk(jdkSuperclass).codecs());
+        Class<?> declared = type.isHidden() ? type : GeneratedClasses.bean(type); // Skips a generated subclass.
+        List<Field> fields = fieldsToCopy(type, declared);
+        List<Codec<?, ?>> codecs =
+                new ArrayList<>(ofJdk(jdkSuperclass(declared)).codecs());
         if (!fields.isEmpty()) {
             codecs.add(new ReflectedFields(fields));
             if (!isRecordOrLambda(type) && Libraries.hasLibraryState(type)) {
@@ -152,13 +154,13 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         return codecs.isEmpty() ? IGNORED : new PartLayout(roleOfApplication(type), List.copyOf(codecs));
     }
 
-    /** Adds the fields to copy, up to the nearest superclass in the JDK. Returns that superclass. */
-    private static Class<?> collectFields(Class<?> type, List<Field> fields) {
+    /** Returns the state fields of a type, from the class {@code declared} up to the nearest superclass in the JDK. */
+    private static List<Field> fieldsToCopy(Class<?> type, Class<?> declared) {
         // A woven lambda logs its writes, except those to captured arrays if another thread runs it.
         boolean onlyArrays = type.isHidden() && TouchLog.hasBarriers(type);
         boolean skipsValues = isRecordOrLambda(type);
-        Class<?> each = type.isHidden() ? type : GeneratedClasses.bean(type);
-        for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> each = declared; !TypeRules.isJdk(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
                 if (FollowedFields.isStateOf(type, field)
@@ -169,7 +171,11 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
                 }
             }
         }
-        return each;
+        return fields;
+    }
+
+    private static Class<?> jdkSuperclass(Class<?> type) {
+        return TypeRules.isJdk(type) ? type : jdkSuperclass(type.getSuperclass());
     }
 
     private static Role roleOfApplication(Class<?> type) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * leads to the whole application, and gets a {@linkplain KeptParts bounded search}. Runs while the log is
  * {@linkplain UndoLog#pause paused}.
  *
- * <p>The parameter {@code inPart} says that the walk has reached an object from a part, so that it is a part too.
+ * <p>An object that the walk reaches from a part is a part too. The flag {@code isPart} says that an object is known
+ * to be one for that reason, or because the walk starts at it.
  */
 final class PartWalk implements Codec.References {
     private final List<StateParts> states;
@@ -68,14 +69,14 @@ final class PartWalk implements Codec.References {
         this.visitor = visitor;
     }
 
-    /** Walks from an object, which is known to be a part if {@code isPart}. Skips what earlier calls have seen. */
-    void from(@Nullable Object start, boolean isPart) {
-        add(start, isPart);
+    /** Walks from an object, which may be known to be a part. Skips what earlier calls have seen. */
+    void from(@Nullable Object start, boolean isStartAPart) {
+        add(start, isStartAPart);
         while (!parts.isEmpty() || !others.isEmpty()) {
-            boolean inPart = !parts.isEmpty();
-            Object next = (inPart ? parts : others).remove();
-            if (!covered.contains(next) && !isExcluded(next, inPart) && seen.add(next)) {
-                visit(next, inPart, /* isStart= */ next == start);
+            boolean isPart = !parts.isEmpty();
+            Object next = (isPart ? parts : others).remove();
+            if (!covered.contains(next) && !isExcluded(next, isPart) && seen.add(next)) {
+                visit(next, isPart, /* isStart= */ next == start);
             }
         }
     }
@@ -90,12 +91,12 @@ final class PartWalk implements Codec.References {
     }
 
     /** Returns whether the walk has found a view that hides its source. That source may be any part. */
-    boolean isOpaque() {
+    boolean hasFoundHiddenSource() {
         return foundHiddenSource;
     }
 
     /** Returns whether the walk stops before a woven object or a tracked collection. */
-    private boolean isExcluded(Object object, boolean inPart) {
+    private boolean isExcluded(Object object, boolean isPart) {
         if (!(object instanceof Marked marked)) {
             return false;
         }
@@ -106,7 +107,7 @@ final class PartWalk implements Codec.References {
         if (lock != null && lock.listener() != null) { // A durable object is entered only under its lock.
             return !lock.isHeldByCurrentThread();
         }
-        if (inPart || StateParts.membership(states, object) == Membership.PART) {
+        if (isPart || StateParts.membership(states, object) == Membership.PART) {
             return false;
         }
         return Keeper.of(marked) != null; // It then belongs to the state of another durable object.
@@ -117,15 +118,15 @@ final class PartWalk implements Codec.References {
      * lists and records, need no copy themselves. A cursor, such as an iterator, does not show its collection, whose
      * elements code may write to at the depth {@code ALL}.
      */
-    private void visit(Object object, boolean inPart, boolean isStart) {
+    private void visit(Object object, boolean isPart, boolean isStart) {
         PartLayout layout = PartLayout.of(object);
         switch (layout.role()) {
             case IGNORED -> {}
             case CURSOR -> foundHiddenSource |= depth == Depth.ALL;
-            case BUFFER -> visitBuffer((Buffer) object, inPart);
-            case CONTAINER, HOLDER -> follow(object, layout, inPart);
+            case BUFFER -> visitBuffer((Buffer) object, isPart);
+            case CONTAINER, HOLDER -> follow(object, layout, isPart);
             case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> {
-                Membership membership = inPart ? Membership.PART : StateParts.membership(states, object);
+                Membership membership = isPart ? Membership.PART : StateParts.membership(states, object);
                 if (membership == Membership.PART) {
                     visitPart(object, layout);
                 } else {
@@ -138,7 +139,7 @@ final class PartWalk implements Codec.References {
     private void visitPart(Object part, PartLayout layout) {
         visitor.visit(part, layout, /* certain= */ true);
         if (layout.role() == Role.WRAPPER && part instanceof KeySetView) {
-            addWrapped(part, /* inPart= */ true); // The key set writes to a map, but does not show its values.
+            addWrapped(part, /* isPart= */ true); // The key set writes to a map, but does not show its values.
         } else {
             follow(part, layout, /* isPart= */ true);
         }
@@ -152,7 +153,7 @@ final class PartWalk implements Codec.References {
         }
         if (layout.role() == Role.WRAPPER) {
             // A wrapper, such as a synchronized list, writes to the object behind it, which may be a part.
-            addWrapped(object, /* inPart= */ false);
+            addWrapped(object, /* isPart= */ false);
         } else if (depth == Depth.ALL) { // Only this depth enters other objects outside the state.
             if (isStart || !isService) {
                 follow(object, layout, /* isPart= */ false);
@@ -163,9 +164,9 @@ final class PartWalk implements Codec.References {
     }
 
     /** Queues the objects behind a wrapper. They do not depend on the state that is asked, so the first one will do. */
-    private void addWrapped(Object wrapper, boolean inPart) {
+    private void addWrapped(Object wrapper, boolean isPart) {
         for (Object each : states.get(0).wrappedBy(wrapper)) {
-            add(each, inPart);
+            add(each, isPart);
         }
     }
 
@@ -176,14 +177,14 @@ final class PartWalk implements Codec.References {
     private void addRetainedParts(Object service) {
         for (Object each : KeptParts.in(service, states)) {
             if (states.stream().noneMatch(owner -> owner.root() == each)) {
-                add(each, /* inPart= */ false);
+                add(each, /* isPart= */ false);
             }
         }
     }
 
-    private void visitBuffer(Buffer buffer, boolean inPart) {
+    private void visitBuffer(Buffer buffer, boolean isPart) {
         if (buffer.hasArray()) {
-            add(buffer.array(), inPart);
+            add(buffer.array(), isPart);
         } else {
             // A writable buffer on the heap, such as the result of asIntBuffer, then hides the array that it writes to.
             foundHiddenSource |= !buffer.isDirect() && !buffer.isReadOnly();
@@ -206,10 +207,10 @@ final class PartWalk implements Codec.References {
         }
     }
 
-    private void add(@Nullable Object object, boolean inPart) {
+    private void add(@Nullable Object object, boolean isPart) {
         work++;
         if (object != null && PartLayout.of(object).role() != Role.IGNORED) {
-            (inPart ? parts : others).add(object);
+            (isPart ? parts : others).add(object);
         }
     }
 

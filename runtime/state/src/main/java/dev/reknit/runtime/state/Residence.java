@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extends the {@link InstanceLock} of a durable object to other processes that use the same store. Before a call, it
- * excludes those processes and loads their changes. After the outermost call, a {@link Completion} commits.
+ * excludes those processes and loads their changes. After the outermost call, a {@link Completion} commits. Until then
+ * the residence may <i>retain</i> the lock, although the call that took it has ended.
  *
  * @hidden Internal; not part of the API.
  */
@@ -32,14 +33,14 @@ public interface Residence {
      * @param lock waits for the object's lock, and takes it
      */
     default void enterToRead(Runnable lock) {
-        enter(-1, lock);
+        enter(/* limitNanos= */ -1, lock);
     }
 
     /**
      * Excludes other processes from several objects at once. The caller then {@linkplain #enter enters} them in order.
      *
-     * @param objects this object and those that follow it in the order of locking
-     * @return the number of leading objects that need no further call of this method; at least 1
+     * @param objects this residence, and those of the objects that follow in the order of locking
+     * @return how many of them, counted from the first, are dealt with; at least 1. The caller asks again for the rest
      */
     default int reserve(List<Residence> objects, long limitNanos) {
         return 1;
@@ -80,10 +81,10 @@ public interface Residence {
         }
     }
 
-    /** Runs before the default {@link #enter} takes the lock. */
+    /** The step of the default {@link #enter} before it takes the lock. Unused if {@code enter} is overridden. */
     void awaitHandover();
 
-    /** Runs after the default {@link #enter} has taken the lock. */
+    /** The step of the default {@link #enter} after it has taken the lock. Unused if {@code enter} is overridden. */
     void acquire();
 
     /** Returns the object's place in the order of locking, which is the same in all processes. */
@@ -117,7 +118,8 @@ public interface Residence {
         /**
          * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.
          *
-         * @param isIdle true for an object if the transaction continues, and no enclosing call runs on that object
+         * @param isIdle tests whether no call that is still running has an object as its receiver. It is false for all
+         *     objects if the outermost call was rolled back
          */
         @Internal
         default void rolledBack(Predicate<Object> isIdle) {}

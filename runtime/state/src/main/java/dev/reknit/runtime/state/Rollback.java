@@ -13,9 +13,9 @@ import java.util.Set;
  *
  * <p>The log calls {@link #begin}, and then undoes its entries, the newest first. A snapshot entry calls
  * {@link #restore(GraphSnapshot)}, and between the entries the log calls {@link #restoreTouches}. In this order, a
- * table may be refilled while its keys still have the values of the failed call. So {@link #rehashIfNeeded} follows the
- * last entry, and retries the {@code damaged} snapshots, those that had failures. After {@link #end}, the scope calls
- * {@link #runLogAgainTasks}.
+ * <i>table</i> (a hash table or tree) may be refilled while its keys still have the values of the failed call. So
+ * {@link #repairTables} follows the last entry, and retries the {@code damaged} snapshots, those that had failures.
+ * After {@link #end}, the scope calls {@link #runLogAgainTasks}.
  */
 final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
@@ -23,6 +23,8 @@ final class Rollback {
 
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> failures = List.of();
+
+    /** Counts one for each undone entry, except that a snapshot counts one for each of its objects. */
     private int restored;
 
     /** The snapshots that were created for touches, and must not enter the undo log. */
@@ -47,7 +49,7 @@ final class Rollback {
     }
 
     /** Counts an entry that was undone. */
-    void count() {
+    void countEntry() {
         restored++;
     }
 
@@ -59,7 +61,7 @@ final class Rollback {
     /** Restores the snapshot of the current entry. */
     void restore(GraphSnapshot snapshot) {
         snapshots.add(snapshot);
-        restored += snapshot.objects() - 1; // count() adds one more, for the entry.
+        restored += snapshot.objects() - 1; // countEntry() adds one more, for the entry.
         List<RestoreFailure> found = snapshot.restore();
         failures.addAll(found);
         if (!found.isEmpty()) {
@@ -73,17 +75,17 @@ final class Rollback {
     /**
      * Restores the touches that were made at or after a log position.
      *
-     * @param count the number of touches at the start of the list that are not restored yet
+     * @param pending the number of touches at the start of the list that are not restored yet
      * @return the number of touches that remain to be restored
      */
-    int restoreTouches(List<Touch> touched, int count, int position) {
-        int left = count;
+    int restoreTouches(List<Touch> touched, int pending, int position) {
+        int left = pending;
         while (left > 0 && touched.get(left - 1).position >= position) {
             left--;
         }
-        if (left < count) {
+        if (left < pending) {
             List<Saved<?, ?>> contents = new ArrayList<>();
-            touched.subList(left, count).forEach(each -> contents.addAll(each.before));
+            touched.subList(left, pending).forEach(each -> contents.addAll(each.before));
             // With an object count of 1, this snapshot adds nothing to the field "restored". Changed objects are
             // already counted by their log entries.
             GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), /* objects= */ 1);
@@ -94,15 +96,15 @@ final class Rollback {
     }
 
     /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
-    void rehashIfNeeded() {
+    void repairTables() {
         if (!damaged.isEmpty()) {
-            restoreAgain();
+            retryDamaged();
         }
-        boolean any = !snapshots.isEmpty();
-        for (int pass = 0; any && pass < MAX_PASSES; pass++) {
-            any = false;
+        boolean needsPass = !snapshots.isEmpty();
+        for (int pass = 0; needsPass && pass < MAX_PASSES; pass++) {
+            needsPass = false;
             for (GraphSnapshot each : snapshots) {
-                any |= each.rehashIfNeeded();
+                needsPass |= each.rehashIfNeeded();
             }
         }
     }
@@ -111,18 +113,20 @@ final class Rollback {
      * Retries the tables that could not be restored. A tree that was refilled while its keys still had the values of
      * the failed call may have the wrong order, or too few entries. If a table has several copies, the oldest is used.
      */
-    private void restoreAgain() {
-        Set<Object> older = Collections.newSetFromMap(new IdentityHashMap<>());
+    private void retryDamaged() {
+        Set<Object> inOlderSnapshots = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = snapshots.size() - 1; i >= 0; i--) {
             GraphSnapshot each = snapshots.get(i);
-            Damaged first = damaged.remove(each);
-            if (first != null) {
-                List<RestoreFailure> left = each.dependentExcept(older).restore();
-                failures.removeAll(first.all);
-                failures.addAll(first.independent);
-                failures.addAll(left);
+            Damaged damage = damaged.remove(each);
+            if (damage != null) {
+                // The failures of the retry replace those of the first try, except where it cannot help.
+                List<RestoreFailure> ofRetry =
+                        each.dependentExcept(inOlderSnapshots).restore();
+                failures.removeAll(damage.all);
+                failures.addAll(damage.independent);
+                failures.addAll(ofRetry);
             }
-            each.forEach(older::add);
+            each.forEach(inOlderSnapshots::add);
         }
     }
 

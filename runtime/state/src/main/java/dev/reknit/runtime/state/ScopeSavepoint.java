@@ -8,25 +8,28 @@ import dev.reknit.runtime.internal.UndoPoint;
  */
 final class ScopeSavepoint implements UndoPoint {
     private final UndoLog log;
-    private final HeldLocks unit;
+    private final HeldLocks transaction;
+
+    /** The depth of the savepoint's own scope. */
     private final int depth;
+
     private final int locksBefore;
 
     /**
      * A value that shows whether a transaction has done anything between two moments. It changes when a call begins or
      * ends, and when an object is logged or passed to code without barriers.
      */
-    private record Progress(long scopes, long innermost, int entries, int touches) {}
+    private record Progress(long scopeCounter, long innermostScopeId, int logPosition, int touches) {}
 
-    private ScopeSavepoint(UndoLog log, HeldLocks unit) {
+    private ScopeSavepoint(UndoLog log, HeldLocks transaction) {
         this.log = log;
-        this.unit = unit;
-        this.locksBefore = unit.lockCount();
+        this.transaction = transaction;
+        this.locksBefore = transaction.lockCount();
         this.depth = log.depth();
     }
 
-    static UndoPoint set(UndoLog log, HeldLocks unit) {
-        ScopeSavepoint point = new ScopeSavepoint(log, unit);
+    static UndoPoint set(UndoLog log, HeldLocks transaction) {
+        ScopeSavepoint point = new ScopeSavepoint(log, transaction);
         LogScope.openSavepoint(log, point);
         return point;
     }
@@ -67,13 +70,14 @@ final class ScopeSavepoint implements UndoPoint {
         int start = log.scope(depth).start();
         // The database releases the rows locked since the savepoint, so objects of a shared store are unlocked too.
         // The enclosing scope then inherits no copies, since its rollback would undo the changes of other threads.
-        boolean releasesLocks = unit.hasSharedFrom(locksBefore);
-        if (!log.scope(depth).rollBack(/* handsOver= */ !releasesLocks)) {
+        boolean releasesLocks = transaction.hasSharedFrom(locksBefore);
+        boolean isRestored = log.scope(depth).rollBack(/* handsOver= */ !releasesLocks);
+        if (!isRestored) {
             return false;
         }
-        // If the log is longer, the rollback has left entries for the enclosing scope, which still need the locks.
+        // Even so, the rollback may have logged entries again for the enclosing scope. Those still need the locks.
         if (releasesLocks && log.mark() == start) {
-            unit.releaseSharedFrom(locksBefore);
+            transaction.releaseSharedFrom(locksBefore);
         }
         return true;
     }

@@ -34,6 +34,8 @@ final class ScopeSlot {
     private static final VarHandle FLAG = MethodHandles.arrayElementVarHandle(byte[].class);
     private static final byte CLEAR = 0;
     private static final byte SET = 1;
+
+    /** The flag of threads that have collided. None of them may clear it, since another may be in a scope. */
     private static final byte SET_FOREVER = 2;
 
     /**
@@ -59,8 +61,8 @@ final class ScopeSlot {
     UndoLog active;
 
     /**
-     * The number of further lookups that may find no log before the flag is cleared. It is 0 while a scope is open, and
-     * the log resets it after the outermost one.
+     * The number of further lookups that may find no log before the flag is cleared. 0 stops the countdown. That is
+     * the value while a scope is open, since a paused log is not found either; {@link UndoLog#close} resets it.
      */
     int patience = PATIENCE;
 
@@ -88,7 +90,8 @@ final class ScopeSlot {
             ScopeSlot there = (ScopeSlot) POSITION.getVolatile(ALL, position);
             Thread owner = there.thread;
             boolean isFree = there != COLLIDED && (owner == null || owner == self || !owner.isAlive());
-            if (POSITION.compareAndSet(ALL, position, there, isFree ? this : COLLIDED)) {
+            boolean isUpdated = POSITION.compareAndSet(ALL, position, there, isFree ? this : COLLIDED);
+            if (isUpdated) {
                 if (isFree) {
                     setFlag();
                 } else {
@@ -135,8 +138,11 @@ final class ScopeSlot {
             return slot == COLLIDED ? UndoLog.ofThreadLocal() : null;
         }
         UndoLog log = slot.active;
-        if (log == null && slot.patience > 0 && --slot.patience == 0) {
-            boolean unused = FLAG.compareAndSet(FLAGS, flagIndex(thread), SET, CLEAR);
+        if (log == null && slot.patience > 0) {
+            slot.patience--;
+            if (slot.patience == 0) {
+                boolean unused = FLAG.compareAndSet(FLAGS, flagIndex(thread), SET, CLEAR);
+            }
         }
         return log;
     }

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * rollback restores them. Each object has at most one touch that is not stale. The touches are ordered by their
  * positions in the undo log.
  *
- * <p>A <i>replayable</i> call is a journaled call that is logged as a command, so that recovery runs it again. This
- * class maintains these fields of each touch:
+ * <p>A <i>replayable</i> call is a journaled call that is logged as a command, so that recovery runs it again. To
+ * <i>report</i> a touch is to append an entry for its object to the undo log, by which a commit finds the change. A
+ * touch passes from scope to scope, and does not update itself. The instance that has it maintains these fields:
  *
  * <ul>
  *   <li>{@code before} is the first copy, which a rollback restores when it has undone the log down to
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code recent} is the copy from the first use since the last nested journaled call, and null until that use. It
  *       shows which changes the next such call needs in the journal. Initially it is the same copy as {@code before}.
  *   <li>{@code certain} is set if the object is known to be a part. Only then is it restored.
- *   <li>{@code reported} is set once the undo log has an entry for the object, by which a commit finds the change.
+ *   <li>{@code reported} is set once the touch has been reported.
  *   <li>{@code unlocked} is set if the copy was made without the lock of the part's owner. Such a touch becomes
  *       <i>stale</i> if another call may have changed the object since. It is then still reported, but not restored.
  * </ul>
@@ -41,15 +42,20 @@ import org.jspecify.annotations.Nullable;
  *   <li>At the end of a nested scope: {@link #adopt} of the enclosing scope.
  * </ol>
  *
+ * <p>Steps 2 and 3 follow the body, and step 4 reads only the list {@code all}. So they do not update the two indexes
+ * of step 1, {@code byObject} and {@code recentTouches}; the enclosing scope builds its own.
+ *
  * <p>Each report first calls {@link Touch#restoreIdentity}, because reflection may have overwritten the object's mark
  * and lock along with its other fields.
  */
 final class ScopeTouches {
     private final UndoLog log;
     private final List<Touch> all = new ArrayList<>(4);
+
+    /** The newest touch of each object. */
     private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
 
-    /** The touches of the objects that were passed on since the last nested journaled call. */
+    /** The touches that have a {@code recent} copy, so that {@link #reportRecent} need not compare all. */
     private final List<Touch> recentTouches = new ArrayList<>(4);
 
     // ---- the progress of traversals: only Touches uses it, but it must end with the scope
@@ -75,7 +81,7 @@ final class ScopeTouches {
 
     /** Copies an object unless it has a recent copy. Returns whether a copy was made. */
     boolean add(Object object, PartLayout layout, boolean certain) {
-        Touch touch = unlessStale(object);
+        Touch touch = findUnlessStale(object);
         if (touch == null) {
             touch = new Touch(object, layout, certain, log.mark());
             append(touch);
@@ -86,7 +92,7 @@ final class ScopeTouches {
         if (touch.recent != null) {
             return false;
         }
-        setRecent(touch, touch.now()); // The first use since a nested journaled call.
+        setRecent(touch, touch.currentContents()); // The first use since a nested journaled call.
         return true;
     }
 
@@ -123,7 +129,7 @@ final class ScopeTouches {
             each.recent = null;
         }
         recentTouches.clear();
-        covered = Set.of();
+        covered = Set.of(); // Later traversals must reach these objects again, to make new recent copies.
         referencesFollowed = 0;
     }
 
@@ -148,12 +154,13 @@ final class ScopeTouches {
     }
 
     /**
-     * Forgets the objects that have not changed. Called at the end of the scope: other threads may change these objects
-     * once the lock is released, and the rollback of an enclosing scope must not undo those changes.
+     * Withholds the unchanged objects from {@link #adopt}. Other threads may change them once the lock is released, and
+     * the rollback of an enclosing scope must not undo those changes. The scope is ending, so its indexes stay as they
+     * are.
      */
     void retainReported() {
         all.removeIf(each -> !each.reported);
-        all.forEach(each -> each.recent = null);
+        all.forEach(each -> each.recent = null); // The changes so far are reported.
     }
 
     // ---- rollback, and the end of a nested scope
@@ -170,7 +177,7 @@ final class ScopeTouches {
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
-        restored.removeIf(each -> !mayRestore(each));
+        restored.removeIf(each -> !mayRestoreElseWarn(each));
         if (log.touches().isInReplayableCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> !hasOlderEntry(each, oldest));
@@ -182,8 +189,8 @@ final class ScopeTouches {
         return oldestPositions.getOrDefault(touch.object, Integer.MAX_VALUE) < touch.position;
     }
 
-    /** Returns whether a touch is restored. That a changed part is stale is written once to the application log. */
-    private static boolean mayRestore(Touch touch) {
+    /** Returns whether a touch is restored. If a changed part is skipped because it is stale, a warning is logged. */
+    private static boolean mayRestoreElseWarn(Touch touch) {
         if (!touch.certain) {
             return false;
         }
@@ -195,19 +202,20 @@ final class ScopeTouches {
             return false; // Restoring an unchanged part without its lock would undo a call that begins at this moment.
         }
         if (touch.isStale()) {
-            use.reportNotRestored(touch.object);
+            use.warnNotRestored(touch.object);
             return false;
         }
         return true;
     }
 
     /**
-     * Prepares the restored touches for the enclosing scope by copying their objects again. The rollback may also have
-     * undone changes that are older than the touches.
+     * Makes the restored touches like new ones, for {@link #adopt}, which lists them in the {@code recentTouches} of
+     * the enclosing scope. The objects are copied again, since the rollback may have undone changes older than the
+     * touches.
      */
     void rolledBack(List<Touch> restored) {
         for (Touch each : restored) {
-            each.before = each.now();
+            each.before = each.currentContents();
             each.recent = each.before;
             each.reported = false;
         }
@@ -228,12 +236,13 @@ final class ScopeTouches {
     void adopt(ScopeTouches inner) {
         for (Touch each : inner.all) {
             List<Saved<?, ?>> innerRecent = each.recent;
-            Touch own = unlessStale(each.object);
-            if (own == null) {
+            Touch own = findUnlessStale(each.object);
+            if (own == null) { // The inner touch moves to this scope, at first without a recent copy.
                 own = each;
-                own.recent = null; // It is set again below, which also lists the touch in recentTouches.
+                own.recent = null;
                 append(own);
             }
+            // This scope keeps its older copies, and adds what the inner scope has learned.
             own.certain |= each.certain;
             own.reported |= each.reported;
             if (own.recent == null && innerRecent != null) {
@@ -260,11 +269,11 @@ final class ScopeTouches {
     }
 
     boolean hasOnlyStaleCopy(Object object) {
-        return hasAnyCopy(object) && unlessStale(object) == null;
+        return hasAnyCopy(object) && findUnlessStale(object) == null;
     }
 
     /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
-    private @Nullable Touch unlessStale(Object object) {
+    private @Nullable Touch findUnlessStale(Object object) {
         Touch touch = byObject.get(object);
         return touch == null || touch.isStale() ? null : touch;
     }

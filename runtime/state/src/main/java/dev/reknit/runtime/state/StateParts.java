@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Missed changes.</b> Two flags say that a call may have changed a part without copying it first. Reading a flag
  * resets it.
  *
- * <p><b>Use without the lock.</b> A call on another object may hold an unmarked part, such as a date. It finds this
- * state through {@link PartOwners}, and is listed here for the time of its {@link UnlockedUse}.
+ * <p><b>Use without the lock.</b> A call on another object may hold an unmarked part, such as a date. {@link #own}
+ * registers such parts in the process-wide {@link PartOwners}, where that call finds this state. The call copies the
+ * part, and is listed in {@code unlockedUsers} until it ends. Its {@link UnlockedUse} reads that list to find out
+ * whether another call has used the part meanwhile.
  *
  * @hidden Internal; not part of the API.
  */
@@ -184,20 +186,20 @@ public abstract class StateParts {
      * Searches the state for unknown parts.
      *
      * @param removed objects that the running call may have removed from the state. A rollback would bring them back,
-     *     so the objects behind them count as parts too
-     * @param wanted objects that count as outside the state if they are not found. Objects first seen in this call are
-     *     exempt, because the call may still add them to the state
+     *     so the objects behind those that are known parts count as parts too
+     * @param inQuestion objects that count as outside the state if they are not found. Objects first seen in this call
+     *     are exempt, because the call may still add them to the state
      */
-    final void search(List<Object> removed, List<Object> wanted, Object call) {
+    final void search(List<Object> removed, List<Object> inQuestion, Object call) {
         PartWalk walk = new PartWalk(List.of(this), PartWalk.Depth.ALL, Set.of(), (part, layout, certain) -> {
             if (!isKnown(part)) {
                 candidate(part).membership = Membership.PART;
             }
         });
-        walk.from(root(), /* isPart= */ true);
-        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, /* isPart= */ true));
+        walk.from(root(), /* isStartAPart= */ true);
+        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, /* isStartAPart= */ true));
         searchCost = walk.work();
-        for (Object each : wanted) {
+        for (Object each : inQuestion) {
             Candidate candidate = candidate(each);
             boolean isFromEarlierCall = candidate.firstCall != null && candidate.firstCall != call;
             if (candidate.membership == Membership.UNKNOWN && isFromEarlierCall) {
@@ -227,7 +229,7 @@ public abstract class StateParts {
     }
 
     /** Notes that a call has waited for the work of other threads. Returns false if this was already noted. */
-    final boolean markJoined() {
+    final boolean noteJoined() {
         boolean first = !joined;
         joined = true;
         return first;
@@ -274,7 +276,7 @@ public abstract class StateParts {
                 .toList();
     }
 
-    /** Returns the parts that running calls use without the lock. Needs no lock. */
+    /** Returns the map of the parts in use without the lock, and creates it on first use. Any thread may call this. */
     final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
         if (unlockedUsers == null) {
             hasUnlockedUses = true;
@@ -309,7 +311,10 @@ public abstract class StateParts {
         }
     }
 
-    /** Returns whether another call may have made the change that the running one has found in an unlocked part. */
+    /**
+     * Returns whether another call may have made the change that the running one has found in an unlocked part. The
+     * innermost scope's copy of the part is called <i>stale</i> in that case.
+     */
     @Internal
     public static boolean isUsedByAnother(Object part, UndoLog log) {
         return log.scope(log.depth() - 1).touches().hasOnlyStaleCopy(part);

@@ -51,7 +51,8 @@ final class TimedScopes extends KeptChanges {
             Outcome last = LAST.get();
             List<WeakReference<Object>> earlierTemporary = last.maybeTemporary;
             last.maybeTemporary = null; // examineWrites may set it for this scope.
-            if (!isRolledBack && examineWrites(scope, last)) {
+            boolean hasKeptWrites = !isRolledBack && examineWrites(scope, last);
+            if (hasKeptWrites) {
                 // This attempt has kept writes, and replaces the outcome.
                 last.changedBy = method;
             } else if (last.changedBy != null && Objects.equals(method.get(), last.changedBy.get())) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The copy of one object, made before a call passes it to code that does not log its writes, such as a library or
  * reflection. A commit compares the object with the copy, and a rollback restores it; see {@link Touches}.
  *
- * <p>{@link ScopeTouches} drives the fields through this life cycle:
+ * <p>A copy is a list with one element for each codec of the object. The fields are updated by the {@link ScopeTouches}
+ * of the scope, in this order:
  *
  * <ol>
  *   <li>The first touch copies the contents into {@code before}. The scope then points {@code recent} to that copy.
@@ -59,10 +60,12 @@ final class Touch {
     @Nullable
     UnlockedUse unlocked;
 
-    /** The object's mark when it was copied. It and the next two fields serve {@link #restoreIdentity}. */
+    // ---- the identity of the object when it was copied, for restoreIdentity
+
+    /** The object's {@linkplain Marked mark}, which names its owner; 0 if it has none. */
     private final long mark;
 
-    /** If the object has sharers, the id of this call's keeper and its number for the object; otherwise 0. */
+    /** If several durable objects may share the object, the claim of this call's {@link Keeper} on it; otherwise 0. */
     private final long claim;
 
     private final @Nullable InstanceLock lock;
@@ -156,12 +159,13 @@ final class Touch {
     }
 
     /** Returns a new copy of the object's current contents. */
-    List<Saved<?, ?>> now() {
+    List<Saved<?, ?>> currentContents() {
         List<Saved<?, ?>> now = new ArrayList<>(before);
         now.replaceAll(Saved::copyAgain);
         return now;
     }
 
+    /** Returns whether an object has changed since these contents were copied from it. */
     static boolean differs(List<Saved<?, ?>> contents) {
         for (int i = 0; i < contents.size(); i++) {
             if (!contents.get(i).isUnchanged()) {

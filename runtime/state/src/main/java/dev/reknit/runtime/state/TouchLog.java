@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * which is called <i>touching</i> them. Each takes the thread's log, and does nothing if that is null. {@link Touches}
  * describes the mechanism.
  *
+ * <p>The hooks differ in how far the code may write: only to the {@code OBJECT} that it gets, also to the
+ * {@code UNTRACKED} objects inside that, or to {@code ALL} that is reachable. Where that cannot be foreseen, a hook
+ * calls {@code compareAllAtCommit}, so that the commit compares the whole state.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 @SuppressWarnings(
@@ -81,7 +85,7 @@ public final class TouchLog {
         if (log != null && receiver != null && !hasBarriers(receiver)) {
             log.touches().touch(receiver, PartWalk.Depth.UNTRACKED);
             log.touches().touchKept(receiver); // The receiver may have retained parts from earlier calls.
-            if (Closures.isComposed(receiver)) {
+            if (Closures.isComposed(receiver)) { // As by andThen; the functions in it cannot be read.
                 log.touches().compareAllAtCommit();
             }
         }
@@ -126,7 +130,7 @@ public final class TouchLog {
     public static void passing(@Nullable Object argument, @Nullable Object callee, @Nullable UndoLog log) {
         if (log != null && argument != null && (callee == null || !hasBarriers(callee))) {
             log.touches().touch(argument, PartWalk.Depth.ALL);
-            if (Closures.isCapturing(argument)) {
+            if (Closures.isCapturing(argument)) { // The lambda may return any part, or run on another thread.
                 log.touches().compareAllAtCommit();
             } else if (argument instanceof Runnable || argument instanceof Callable || argument instanceof Supplier) {
                 log.touches().forking(); // The callee may submit the argument as a task, and return a future.
@@ -144,60 +148,60 @@ public final class TouchLog {
      * function that has its own barriers is not wrapped.
      */
     public static <T> @Nullable Consumer<T> callback(@Nullable Consumer<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.accept(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.accept(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, U> @Nullable BiConsumer<T, U> callback(@Nullable BiConsumer<T, U> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log)
+        return code == null || !touchAndCheckWrapping(code, log)
                 ? code
                 : (first, second) -> code.accept(touched(first), touched(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, R> @Nullable Function<T, R> callback(@Nullable Function<T, R> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.apply(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable UnaryOperator<T> callback(@Nullable UnaryOperator<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.apply(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, U, R> @Nullable BiFunction<T, U, R> callback(
             @Nullable BiFunction<T, U, R> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log)
+        return code == null || !touchAndCheckWrapping(code, log)
                 ? code
                 : (first, second) -> code.apply(touched(first), touched(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable BinaryOperator<T> callback(@Nullable BinaryOperator<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log)
+        return code == null || !touchAndCheckWrapping(code, log)
                 ? code
                 : (first, second) -> code.apply(touched(first), touched(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable Predicate<T> callback(@Nullable Predicate<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.test(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.test(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable ToIntFunction<T> callback(@Nullable ToIntFunction<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsInt(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.applyAsInt(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable ToLongFunction<T> callback(@Nullable ToLongFunction<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsLong(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.applyAsLong(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable ToDoubleFunction<T> callback(
             @Nullable ToDoubleFunction<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsDouble(touched(each));
+        return code == null || !touchAndCheckWrapping(code, log) ? code : each -> code.applyAsDouble(touched(each));
     }
 
     /**
@@ -215,8 +219,11 @@ public final class TouchLog {
         };
     }
 
-    /** Returns whether a function lacks barriers. Also touches the function, since it is about to be called. */
-    private static boolean needsWrapper(Object code, @Nullable UndoLog log) {
+    /**
+     * Touches a function, since it is about to be called, and returns whether it needs a wrapper. It does in a scope,
+     * unless it has barriers or is the identity, which changes nothing.
+     */
+    private static boolean touchAndCheckWrapping(Object code, @Nullable UndoLog log) {
         calling(code, log);
         return log != null && !hasBarriers(code) && code != Function.identity();
     }

@@ -111,9 +111,13 @@ final class Touches {
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
         // In other cases the object is walked again, since it may refer to other parts by now.
         boolean isCopiedOncePerScope = depth == Depth.OBJECT || withInternals;
-        if (isCopiedOncePerScope && (tryReuseSnapshot(scope, object) || scope.hasTouched(object))) {
+        boolean reusesSnapshot = isCopiedOncePerScope && tryReuseSnapshot(scope, object);
+        if (reusesSnapshot || (isCopiedOncePerScope && scope.hasTouched(object))) {
             skip(object);
-        } else if (refreshLockedStates() && mayLeadToPart(object, role, depth)) {
+            return;
+        }
+        refreshLockedStates();
+        if (!lockedStates.isEmpty() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
             try {
                 walk(scope, object, withInternals ? Depth.UNTRACKED : depth);
@@ -171,7 +175,8 @@ final class Touches {
         copyCost = 0;
         // Copy each visited part. Copies of uncertain objects count towards a search that decides their membership.
         PartWalk.Visitor copy = (part, layout, certain) -> {
-            if (!tryReuseSnapshot(scope, part) && touches.add(part, layout, certain)) {
+            boolean isNewCopy = !tryReuseSnapshot(scope, part) && touches.add(part, layout, certain);
+            if (isNewCopy) {
                 copyCost += Touch.size(part);
                 if (!certain && (part == object || depth == Depth.OBJECT)) {
                     charge(scope, part);
@@ -179,13 +184,13 @@ final class Touches {
             }
         };
         PartWalk walk = new PartWalk(lockedStates, depth, covered, copy);
-        walk.from(object, /* isPart= */ false);
+        walk.from(object, /* isStartAPart= */ false);
         long work = walk.work();
         // Cover the whole state, if this walk has seen it anyway, or if a walk of all of it is needed or cheaper.
         if (covered.isEmpty()) {
             if (depth == Depth.ALL && hasSeenAllRoots(walk)) {
                 touches.cover(walk.seen(), lockedStates.size());
-            } else if (walk.isOpaque()) {
+            } else if (walk.hasFoundHiddenSource()) {
                 work += walkWholeState(touches, covered, copy);
             } else if (depth == Depth.ALL) {
                 long earlierWork = touches.work();
@@ -212,7 +217,7 @@ final class Touches {
     /** Copies and covers all parts of the locked objects. Returns the number of references that were followed. */
     private long walkWholeState(ScopeTouches touches, Set<Object> covered, PartWalk.Visitor copy) {
         PartWalk whole = new PartWalk(lockedStates, Depth.ALL, covered, copy);
-        lockedStates.forEach(each -> whole.from(each.root(), /* isPart= */ true));
+        lockedStates.forEach(each -> whole.from(each.root(), /* isStartAPart= */ true));
         touches.cover(whole.seen(), lockedStates.size());
         return whole.work();
     }
@@ -248,15 +253,21 @@ final class Touches {
     }
 
     private boolean isKnownPart(Object object) {
-        return refreshLockedStates() && StateParts.isKnown(lockedStates, object);
+        refreshLockedStates();
+        return StateParts.isKnown(lockedStates, object);
     }
 
     /** Copies the parts to which an unwoven object or class has retained references. */
     void touchKept(Object holder) {
-        if (!KeptParts.mayBeIn(holder)
-                || !refreshLockedStates()
-                || StateParts.isKnown(lockedStates, holder)
-                || !markSearched(holder)) {
+        if (!KeptParts.mayBeIn(holder)) {
+            return;
+        }
+        refreshLockedStates();
+        if (lockedStates.isEmpty() || StateParts.isKnown(lockedStates, holder)) {
+            return;
+        }
+        boolean isFirstSearch = noteSearch(holder);
+        if (!isFirstSearch) {
             return;
         }
         List<Object> parts;
@@ -289,7 +300,8 @@ final class Touches {
         }
         UndoLog paused = UndoLog.pause();
         try {
-            if (!copyUnlocked(object) && unwraps) {
+            boolean isUnlockedPart = copyUnlocked(object);
+            if (!isUnlockedPart && unwraps) {
                 innermostScope().touches().wrappers().offer(object, Integer.MAX_VALUE, this::copyUnlocked);
             }
         } finally {
@@ -301,7 +313,8 @@ final class Touches {
         if (!Wrappers.mayHoldUntracked(object)) {
             return false;
         }
-        boolean isInDurableCallOrTransaction = refreshLockedStates() || log.unit() != null;
+        refreshLockedStates();
+        boolean isInDurableCallOrTransaction = !lockedStates.isEmpty() || log.unit() != null;
         return isInDurableCallOrTransaction && !StateParts.isKnown(lockedStates, object) && !isInReplayableCall();
     }
 
@@ -327,7 +340,7 @@ final class Touches {
             PartWalk.Visitor copy =
                     (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use);
             PartWalk walk = new PartWalk(owners, Depth.UNTRACKED, Set.of(), copy);
-            walk.from(object, /* isPart= */ true);
+            walk.from(object, /* isStartAPart= */ true);
             if (walk.work() >= EXPENSIVE) {
                 use.owner().reportExpensive(callerFrame(), walk.work());
             }
@@ -353,12 +366,11 @@ final class Touches {
 
     /** Notes that the call may change any part without a touch. */
     void compareAllAtCommit() {
-        if (refreshLockedStates()) {
-            for (StateParts each : lockedStates) {
-                // markJoined requests the full comparison, and returns true the first time.
-                if (each.markJoined() && each.size() >= EXPENSIVE) {
-                    each.reportExpensive(callerFrame(), each.size());
-                }
+        refreshLockedStates();
+        for (StateParts each : lockedStates) {
+            boolean isFirstRequest = each.noteJoined(); // Requests the comparison of the whole state.
+            if (isFirstRequest && each.size() >= EXPENSIVE) {
+                each.reportExpensive(callerFrame(), each.size());
             }
         }
     }
@@ -368,8 +380,12 @@ final class Touches {
     /** Counts the cost of copying an object that may not be a part, and searches the state once that is cheaper. */
     private void charge(LogScope scope, Object object) {
         for (StateParts each : lockedStates) {
-            if (each.membership(object) == Membership.UNKNOWN && each.charge(object, Touch.size(object), callToken())) {
-                each.search(new LoggedEntries(log).holders(scope.start()), List.of(object), callToken());
+            if (each.membership(object) != Membership.UNKNOWN) {
+                continue;
+            }
+            boolean isSearchCheaper = each.charge(object, Touch.size(object), callToken());
+            if (isSearchCheaper) {
+                each.search(new LoggedEntries(log).wovenObjectsSince(scope.start()), List.of(object), callToken());
             }
         }
     }
@@ -378,7 +394,11 @@ final class Touches {
     void resolve(LogScope scope) {
         List<Touch> uncertain = new ArrayList<>(scope.touches().all());
         uncertain.removeIf(each -> each.certain || !each.reported);
-        if (uncertain.isEmpty() || !refreshLockedStates()) {
+        if (uncertain.isEmpty()) {
+            return;
+        }
+        refreshLockedStates();
+        if (lockedStates.isEmpty()) {
             return;
         }
         // An object that the scope has copied for its rollback counts as a part. For the others, ask each state.
@@ -389,7 +409,7 @@ final class Touches {
                     .map(each -> each.object)
                     .toList();
             if (!unknown.isEmpty()) {
-                owner.search(new LoggedEntries(log).holders(scope.start()), unknown, callToken());
+                owner.search(new LoggedEntries(log).wovenObjectsSince(scope.start()), unknown, callToken());
             }
             uncertain.forEach(each -> each.certain |= owner.membership(each.object) == Membership.PART);
         }
@@ -413,7 +433,7 @@ final class Touches {
     }
 
     /** Notes that a holder is searched in this epoch. Returns false if it has been searched already. */
-    private boolean markSearched(Object holder) {
+    private boolean noteSearch(Object holder) {
         resetIfNewEpoch();
         if (searchedHolders == null) {
             searchedHolders = Collections.newSetFromMap(new IdentityHashMap<>(2));
@@ -463,10 +483,14 @@ final class Touches {
      * answer depends only on the thread, so any of them will do.
      */
     boolean isInReplayableCall() {
-        return log.isInRepeatable()
-                || (log.depth() > 1
-                        && refreshLockedStates()
-                        && lockedStates.get(0).isInJournaledCall());
+        if (log.isInRepeatable()) {
+            return true;
+        }
+        if (log.depth() <= 1) {
+            return false;
+        }
+        refreshLockedStates();
+        return !lockedStates.isEmpty() && lockedStates.get(0).isInJournaledCall();
     }
 
     private LogScope innermostScope() {
@@ -480,8 +504,8 @@ final class Touches {
         return callToken;
     }
 
-    /** Refills {@code lockedStates}, and returns whether there are any. */
-    private boolean refreshLockedStates() {
+    /** Refills {@code lockedStates}. Each operation does so first, since the call may have locked further objects. */
+    private void refreshLockedStates() {
         lockedStates.clear();
         HeldLocks unit = log.unit();
         if (unit != null) {
@@ -493,7 +517,6 @@ final class Touches {
                 addLockedState(listener);
             }
         }
-        return !lockedStates.isEmpty();
     }
 
     private void addLockedState(@Nullable CommitListener listener) {

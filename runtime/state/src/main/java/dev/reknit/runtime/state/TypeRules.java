@@ -17,7 +17,7 @@ final class TypeRules {
     private static final Rule UNLISTED_JDK_CLASS =
             new Rule(Kind.REFUSED, Reach.EXACT, "a JDK class whose state is inaccessible", null);
 
-    /** The types to which a rule applies besides the named one. */
+    /** The types to which a rule applies besides the named one, in increasing order. */
     enum Reach {
         /** The rule applies to no other types. */
         EXACT,
@@ -163,19 +163,20 @@ final class TypeRules {
 
     /** Returns the rule for instances of a class, or null if their fields are to be inspected. */
     static @Nullable Rule find(Class<?> type) {
-        boolean jdk = isJdk(type);
-        Rule rule = named(type.getName());
-        if (rule == null || !jdk) {
-            rule = inherited(type, jdk ? Reach.JDK : Reach.ALL);
-        }
-        if (jdk) {
+        if (isJdk(type)) {
+            Rule rule = named(type.getName());
+            if (rule == null) {
+                rule = inherited(type, Reach.JDK);
+            }
             return rule != null ? rule : UNLISTED_JDK_CLASS;
         }
-        // A codec covers only the JDK's part of a subclass, such as a collection's elements. Its fields are inspected
-        // too.
+        // Outside the JDK only the rules for all subtypes apply, even to a class that a rule names.
+        Rule rule = inherited(type, Reach.ALL);
+        // A codec covers only what the class inherits, such as a collection's elements, so its fields are inspected.
         return rule != null && rule.kind() == Kind.CAPTURED ? null : rule;
     }
 
+    /** Returns the first rule of at least this reach for a class or its superclasses, or else for their interfaces. */
     private static @Nullable Rule inherited(Class<?> type, Reach minimumReach) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             Rule rule = RULES.get(each.getName());

@@ -209,7 +209,12 @@ public final class UndoLog extends EntryStack {
     public static void endInitializer() {
         UndoLog log = LOGS.get();
         UndoLog before = log.suspended;
-        if (before != null && log.nestedInitializers-- == 0) {
+        if (before == null) {
+            return; // The initializer has suspended no scope.
+        }
+        boolean isOutermostInitializer = log.nestedInitializers == 0;
+        log.nestedInitializers--;
+        if (isOutermostInitializer) {
             LOGS.set(before);
             before.slot.enter();
         }
@@ -296,7 +301,7 @@ public final class UndoLog extends EntryStack {
         if (around == null) {
             lock.leave(heldBefore);
         } else {
-            around.keep(lock, heldBefore);
+            around.adopt(lock, heldBefore);
         }
     }
 
@@ -362,11 +367,11 @@ public final class UndoLog extends EntryStack {
         put(object);
         put((long) level);
         put(stamp);
-        int before = mark();
+        int entryPosition = mark();
         end(FieldsUndo.FIELDS);
         // If an enclosing scope has saved the object too, it counts this entry as redundant, to be dropped later.
         if (scopes.depth() > 1 && epochs.isWithin(scopes.epochOf(0), stamp)) {
-            scopes.at(scopes.lastUpTo(stamp)).savedAgain(mark() - before);
+            scopes.at(scopes.lastUpTo(stamp)).savedAgain(mark() - entryPosition);
         }
     }
 
@@ -453,7 +458,7 @@ public final class UndoLog extends EntryStack {
             if (parameter.getClass() != log.lastClassWithoutCopy && innermost.isCopiedByAnyEnclosing(parameter)) {
                 innermost.copy(parameter); // It is state, since an enclosing call has copied it.
             } else {
-                innermost.copyParts(parameter); // Copies it only if it is a part of a durable object, or wraps one.
+                innermost.copyPartsInParameter(parameter); // Only if it is a part of a durable object, or wraps one.
             }
         }
     }
@@ -480,7 +485,7 @@ public final class UndoLog extends EntryStack {
      * @return the number of objects and changes that were restored
      */
     int undoTo(int toPosition, List<RestoreFailure> failures, List<GraphSnapshot> snapshots, List<Touch> touched) {
-        UndoLog before = slot.active;
+        UndoLog activeBefore = slot.active;
         boolean busyBefore = busy;
         slot.active = null;
         busy = true;
@@ -489,16 +494,16 @@ public final class UndoLog extends EntryStack {
             int touchesLeft = rollback.restoreTouches(touched, touched.size(), mark());
             while (mark() > toPosition) {
                 undoLast();
-                rollback.count();
+                rollback.countEntry();
                 touchesLeft = rollback.restoreTouches(touched, touchesLeft, mark());
             }
-            rollback.rehashIfNeeded();
+            rollback.repairTables();
         } catch (VirtualMachineError exhausted) {
             // The records of ArrayMarks may now refer to entries that are gone.
             keepsRedundant = true;
             throw exhausted;
         } finally {
-            slot.active = before;
+            slot.active = activeBefore;
             busy = busyBefore;
             rollback.end();
         }
@@ -554,13 +559,13 @@ public final class UndoLog extends EntryStack {
     /** Completes a capture with logging paused, since it may call application methods and tracked collections. */
     GraphSnapshot runPaused(Capture capture) {
         boolean busyBefore = busy;
-        UndoLog before = slot.active;
+        UndoLog activeBefore = slot.active;
         busy = true;
         slot.active = null;
         try {
             return capture.finish();
         } finally {
-            slot.active = before;
+            slot.active = activeBefore;
             busy = busyBefore;
         }
     }
@@ -739,7 +744,7 @@ public final class UndoLog extends EntryStack {
         return around != null && around.holds(keeper);
     }
 
-    /** Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count then. */
+    /** Returns whether this thread is restoring or copying state in a call on a keeper's object. */
     static boolean isRollingBack(Keeper keeper) {
         UndoLog log = LOGS.get();
         return log.busy && log.isIn(keeper);

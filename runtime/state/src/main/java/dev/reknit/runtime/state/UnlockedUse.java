@@ -9,7 +9,14 @@ import java.util.Map;
 /**
  * Decides whether a rollback may restore the {@linkplain dev.reknit.runtime.state parts} of a durable object that the
  * failed call has used without holding that object's lock. The call copies such parts, but restoring a copy would also
- * undo what other calls have written meanwhile. So this class detects calls that overlap with this one.
+ * undo what other calls have written meanwhile. So this class detects the two kinds of calls that can overlap with this
+ * one:
+ *
+ * <ul>
+ *   <li>Calls on the durable object, the <i>owner</i>. One was running if the lock was held at the start, and the lock
+ *       counts the later ones.
+ *   <li>Other calls without the lock. Each registers the parts that it uses in the owner's map of {@link Users}.
+ * </ul>
  *
  * <p>Taking the lock at the first use instead would make calls that only read exclude each other. Used by one thread.
  */
@@ -19,18 +26,20 @@ final class UnlockedUse {
     private final Map<Object, Users> usersByPart;
     private final List<Object> parts = new ArrayList<>(2);
 
-    /** The number of calls that had acquired the owner's lock. */
+    /** The number of calls that had acquired the owner's lock when this use began. */
     private final int callsAtStart;
 
     /** Whether none of those calls was running. A background thread may hold the lock, but makes no calls. */
     private final boolean wasIdle;
 
-    private boolean isReported;
+    private boolean hasWarned;
 
     /** The running uses of one part. Guarded by the map that holds them. */
     static final class Users {
         private final Thread firstThread = Thread.currentThread();
         private int count;
+
+        /** Whether a second thread has used the part. Stays set until the last use ends. */
         private boolean areConcurrent;
 
         /** Whether another thread may have changed the part under the lock. This only selects the event to log. */
@@ -46,8 +55,8 @@ final class UnlockedUse {
         this.lock = lock;
         usersByPart = owner.unlockedUsers();
         callsAtStart = lock.calls();
-        Thread lockOwner = lock.owner();
-        wasIdle = lockOwner == null || owner.isBackground(lockOwner);
+        Thread lockingThread = lock.owner();
+        wasIdle = lockingThread == null || owner.isBackground(lockingThread);
     }
 
     StateParts owner() {
@@ -64,7 +73,7 @@ final class UnlockedUse {
         }
     }
 
-    /** Ends this use, after the outermost call. */
+    /** Ends this use, after the outermost call. The last user of a part removes its entry. */
     void end() {
         synchronized (usersByPart) {
             parts.forEach(
@@ -73,9 +82,9 @@ final class UnlockedUse {
     }
 
     /** Logs the first changed part that a rollback has to skip. Another user of the part may have made that change. */
-    void reportNotRestored(Object part) {
-        if (!isReported) {
-            isReported = true;
+    void warnNotRestored(Object part) {
+        if (!hasWarned) {
+            hasWarned = true;
             RuntimeCode code = hasOtherUsers(part) || isUsedUnderLock(part)
                     ? RuntimeCode.PART_USED_CONCURRENTLY
                     : RuntimeCode.PART_NOT_ROLLED_BACK;
@@ -99,7 +108,7 @@ final class UnlockedUse {
     private boolean hasOtherUsers(Object part) {
         synchronized (usersByPart) {
             Users users = usersByPart.get(part);
-            return users == null || users.areConcurrent;
+            return users == null || users.areConcurrent; // Once its entry is gone, other users cannot be ruled out.
         }
     }
 }

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * An edge of the wait-for graph: this thread waits for another one in a way that the JVM cannot see. The edge exists
  * until it is closed.
  *
- * <p>Edges for monitors and other locks come from the JVM. It is queried one thread at a time, so a cycle may be an
+ * <p>{@link #circleOfWaiters} searches for a cycle among these edges alone. {@link #stableCycle} also follows the edges
+ * for monitors and other locks, which come from the JVM. It is queried one thread at a time, so a cycle may be an
  * artifact of threads that moved on meanwhile. But a thread that waits for a deadlocked thread is deadlocked too. So a
- * cycle counts as a deadlock once it has been found as many times as it has edges.
+ * cycle is <i>stable</i>, and counts as a deadlock, once it has been found as many times as it has edges.
  *
  * @hidden Internal; not part of the API.
  */
@@ -61,9 +62,9 @@ public final class Waiter implements AutoCloseable {
 
     /** Describes the threads on a stable cycle, from the awaited thread back to this one; empty if there is none. */
     List<String> stableCycle() {
-        List<String> found = cycle(/* askJvm= */ true);
+        List<String> found = findCycle(/* askJvm= */ true);
         for (int i = 0; i < found.size(); i++) {
-            if (!cycle(/* askJvm= */ true).equals(found)) {
+            if (!findCycle(/* askJvm= */ true).equals(found)) {
                 return List.of();
             }
         }
@@ -72,25 +73,27 @@ public final class Waiter implements AutoCloseable {
 
     /** Describes a cycle among registered waiters only, without querying the JVM. */
     List<String> circleOfWaiters() {
-        return cycle(/* askJvm= */ false);
+        return findCycle(/* askJvm= */ false);
     }
 
     /**
-     * Follows the edges twice. A single pass can combine an edge with a wait that began after that edge had ended: the
-     * owner of a lock releases it, and then waits for this thread. A thread releases nothing while it is registered, so
-     * if the second pass meets the same waiters, all its edges existed at the same time.
+     * Searches once, in two passes. A single pass can combine an edge with a wait that began after that edge had ended:
+     * the owner of a lock releases it, and then waits for this thread. A thread releases nothing while it is
+     * registered, so if the second pass meets the same waiters, all its edges existed at the same time.
      */
-    private List<String> cycle(boolean askJvm) {
-        List<Waiter> first = new ArrayList<>();
-        List<Waiter> second = new ArrayList<>();
-        if (follow(askJvm, first).isEmpty()) {
+    private List<String> findCycle(boolean askJvm) {
+        List<Waiter> firstWaiters = new ArrayList<>();
+        List<Waiter> secondWaiters = new ArrayList<>();
+        List<String> candidate = followEdges(askJvm, firstWaiters);
+        if (candidate.isEmpty()) {
             return List.of();
         }
-        List<String> found = follow(askJvm, second);
-        return first.equals(second) ? found : List.of();
+        List<String> found = followEdges(askJvm, secondWaiters);
+        return firstWaiters.equals(secondWaiters) ? found : List.of();
     }
 
-    private List<String> follow(boolean askJvm, List<Waiter> visited) {
+    /** Describes the path back to this thread, or returns an empty list. Adds the waiters on it to {@code visited}. */
+    private List<String> followEdges(boolean askJvm, List<Waiter> visited) {
         List<String> chain = new ArrayList<>();
         Set<Long> seen = new HashSet<>();
         long threadId = awaitedThreadId();
