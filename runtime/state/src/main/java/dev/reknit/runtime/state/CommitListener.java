@@ -126,8 +126,8 @@ public interface CommitListener {
     }
 
     /**
-     * Returns whether the log entries from a position on change anything, even outside the object's state. Asked before
-     * a call is rejected for its changes, and for a call that has joined a transaction. Must not throw.
+     * Returns whether the log entries from a position on count as a change. Asked before a call is rejected for its
+     * changes, and for a call that has joined a transaction. Must not throw.
      */
     default boolean isChanged(UndoLog log, int from) {
         return true;

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  * two passes.
  *
  * <p><b>Termination.</b> If {@code hashCode} terminates, the relation "the hash of a key of A depends on the contents
- * of B" has no cycles. So each pass writes at least one table that depends on no other wrong one, and fixes it for
- * good if it can be restored at all. Two successive passes that write the same tables have therefore fixed all that can
- * be fixed. The remaining tables are reported. Restoring
+ * of B" has no cycles. So at least one of the tables that a pass writes depends on none of the others, and is correct
+ * after that pass, unless it cannot be restored at all. If two successive passes write the same tables, each of them
+ * cannot be restored, or depends on one that cannot. Those are reported, and everything else is correct. Restoring
  * calls the overridden mutators of an application's collections; the next pass undoes their side effects.
  *
  * <p>As a consequence, unchanged objects are not written: a map that the call only read keeps its table, and iterators

@@ -504,7 +504,7 @@ final class Touches {
         return callToken;
     }
 
-    /** Refills {@code lockedStates}. Each operation does so first, since the call may have locked further objects. */
+    /** Refills {@code lockedStates}. Needed before use, since the call may have locked further objects. */
     private void refreshLockedStates() {
         lockedStates.clear();
         HeldLocks unit = log.unit();

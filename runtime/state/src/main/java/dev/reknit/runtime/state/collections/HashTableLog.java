@@ -134,7 +134,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     // ---- iteration
 
     /**
-     * Returns whether the order is <i>steady</i>: the same in a process that loads the table.  Caches a positive
+     * Returns whether the order is <i>steady</i>: the same in a process that loads the table. Caches a positive
      * result.
      */
     @Override

@@ -140,7 +140,7 @@ public final class TableLength {
                 : size;
     }
 
-    /** Returns 3/8 of the length. {@link #capacity} makes that just over half, which HashMap rounds up again. */
+    /** Returns 3/8 of the length, rounded up. {@link #capacity} makes that just over half, which HashMap rounds up. */
     private static int expectedSize(int length, int size) {
         if (length == UNKNOWN) {
             return size;
