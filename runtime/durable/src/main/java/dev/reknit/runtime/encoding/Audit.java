@@ -55,20 +55,25 @@ public final class Audit {
      */
     public void goOn(long budget, Consumer<Object> changed) {
         long before = work;
-        while (!isDone() && (work == before || work - before + leastWork(walk.next()) <= budget)) {
-            Object next = walk.next();
+        while (!isDone()) {
+            Object next = walk.next(); // Only peeks.
+            boolean isFirst = work == before;
+            if (!isFirst && work - before + leastWork(next) > budget) {
+                return;
+            }
             // Encodes the object into the table's scratch encoder, trial(), and advances the walk.
             boolean isEncoded = walk.read();
             work += WORK_PER_OBJECT
                     + (isEncoded ? table.trial().length() + Elements.count(next) * WORK_PER_ELEMENT : 0);
-            if (next instanceof Marked marked && isChanged(marked, isEncoded)) {
+            boolean isChanged = next instanceof Marked marked && examine(marked, isEncoded);
+            if (isChanged) {
                 changed.accept(next);
             }
         }
     }
 
-    /** Returns whether an object has changed although it is still watched, which a negative mark shows. */
-    private boolean isChanged(Marked object, boolean isEncoded) {
+    /** Counts the object that the walk has just read, and returns whether it has changed without a report. */
+    private boolean examine(Marked object, boolean isEncoded) {
         if (object instanceof TrackedCollection) {
             // An element loses its number if a reflective copy of fields overwrites its mark.
             return walk.metUnnumbered() && table.isSaved(object);
@@ -80,12 +85,17 @@ public final class Audit {
         fingerprintsVisited++;
         // A large object is saved, and therefore compared, field by field.
         if (table.histories().get(number) instanceof FieldHistory fields) {
-            return !table.histories().matches(object, fields) && object.reknit$mark() < 0;
+            return !table.histories().matches(object, fields) && isWatched(object);
         }
         // The walk has just left the object's bytes in the trial encoding.
         boolean hasSameFingerprint =
                 isEncoded && table.fingerprints().is(number, table.trial().print());
-        return !hasSameFingerprint && object.reknit$mark() < 0;
+        return !hasSameFingerprint && isWatched(object);
+    }
+
+    /** Returns whether no write to an object has been reported since it was saved, which a negative mark shows. */
+    private static boolean isWatched(Marked object) {
+        return object.reknit$mark() < 0;
     }
 
     private static long leastWork(Object object) {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * time. Without them, an older version would treat a renamed field as unknown, and continue without its value.
  *
  * @param text a line {@code Class.field former} for each former name of a field, and {@code Class.field} for each field
- *     that the writer only retains for other versions
+ *     that the writer only retains for other versions, which a {@link StateHash} ignores
  * @hidden Internal; not part of the API.
  */
 public record FieldNotes(String text) {
@@ -45,19 +45,16 @@ public record FieldNotes(String text) {
     public void check(List<byte[]> classes, StateTypes types) {
         if (!text.isEmpty()) {
             Set<String> lines = lines();
-            forEachStoredField(
-                    classes,
-                    types,
-                    (qualifiedName, stored, currentFields) -> currentFields
-                            .values()
-                            .forEach(each -> {
-                                if (!currentFields.containsKey(stored)
-                                        && !each.isNamed(stored)
-                                        && lines.contains(qualifiedName + ' ' + each.name())) {
-                                    throw new StateReadException("a newer version of the application has renamed "
-                                            + each.name() + " to " + qualifiedName);
-                                }
-                            }));
+            forEachStoredField(classes, types, (qualifiedName, stored, currentFields) -> {
+                for (Shape.Field own : currentFields.values()) {
+                    // This version does not know the stored name, whose former name is that of one of its own fields.
+                    boolean isUnknownHere = !currentFields.containsKey(stored) && !own.isNamed(stored);
+                    if (isUnknownHere && lines.contains(qualifiedName + ' ' + own.name())) {
+                        throw new StateReadException("a newer version of the application has renamed " + own.name()
+                                + " to " + qualifiedName);
+                    }
+                }
+            });
         }
     }
 

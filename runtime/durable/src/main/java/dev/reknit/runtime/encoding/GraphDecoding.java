@@ -34,7 +34,7 @@ public final class GraphDecoding {
     private final Slots slots;
 
     /** Whether other processes refer to the parts by their stored numbers; see {@link #share}. */
-    private boolean keepsNumbers;
+    private boolean isShared;
 
     /** The objects that a reload may keep; null if there are none. */
     private @Nullable LiveParts reused;
@@ -86,7 +86,7 @@ public final class GraphDecoding {
      */
     @Internal
     public void share(@Nullable LiveParts live) {
-        keepsNumbers = true;
+        isShared = true;
         reused = live;
         if (live != null) {
             loader.reuse(live);
@@ -156,7 +156,7 @@ public final class GraphDecoding {
         if (isUnchanged) {
             stored.classes().forEach(each -> table.classes().add(each.descriptor));
         }
-        if (keepsNumbers) {
+        if (isShared) {
             noteReloaded(table);
         }
         registerNumbers(table, isUnchanged);
@@ -182,24 +182,25 @@ public final class GraphDecoding {
     }
 
     /**
-     * Returns true in a {@linkplain #share shared} graph, except for other durable objects, which are no parts of it.
+     * Returns whether other processes may refer to an object by its number: it is the root or a part of a
+     * {@linkplain #share shared} graph. Another durable object is no part.
      */
     private boolean keepsNumberDespiteChanges(Object made) {
-        return keepsNumbers && (made == filledRoot || !SaveableSerializer.isOwner(made));
+        return isShared && (made == filledRoot || !SaveableSerializer.isOwner(made));
     }
 
     private void fingerprintWoven(ObjectTable table) {
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
             if (made != null) {
-                table.expect(made);
+                table.expect(made); // Ignores the objects that are not woven.
             }
         }
     }
 
     /**
      * Records which unwoven objects this load or an earlier one has created, since only those may be updated in place
-     * by the next reload. Also keeps the list of the replaced ones.
+     * by the next reload. Also takes over the objects that earlier reloads have replaced.
      */
     private void noteReloaded(ObjectTable table) {
         LiveParts former = reused;
@@ -209,10 +210,10 @@ public final class GraphDecoding {
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
             long number = slots.number(i);
-            boolean wasDecoded = former != null
+            boolean isKeptFromEarlierLoad = former != null
                     && former.table().wasDecoded(number)
                     && former.objects().get(number) == made;
-            if (made != null && (slots.isCreated(i) || wasDecoded) && ReloadedParts.isUnwoven(made)) {
+            if (made != null && (slots.isCreated(i) || isKeptFromEarlierLoad) && ReloadedParts.isUnwoven(made)) {
                 table.reloaded().addDecoded(number);
             }
         }

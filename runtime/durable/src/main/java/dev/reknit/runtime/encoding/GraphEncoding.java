@@ -231,7 +231,7 @@ public final class GraphEncoding {
         } catch (Refusal e) {
             throw captureFailure(collection, collection, e);
         }
-        writeQueued(collection, /* isSaved= */ false);
+        writeQueued(collection, /* isSaved= */ false); // Only the new objects that the changes refer to are queued.
         if (isWritten) {
             table.shareUnmarkedIn(collection);
         } else {
@@ -255,14 +255,15 @@ public final class GraphEncoding {
         if (keyedChangesPool.size() == keyedChanges.size()) {
             keyedChangesPool.add(new WrittenKeys());
         }
-        WrittenKeys written = keyedChangesPool.get(keyedChanges.size());
-        if (!byKey || !written.lookUp(collection, tokens, /* allowsStoredKeys= */ edits != null)) {
+        WrittenKeys changedKeys = keyedChangesPool.get(keyedChanges.size());
+        boolean isLookedUp = byKey && changedKeys.lookUp(collection, tokens, /* allowsStoredKeys= */ edits != null);
+        if (!isLookedUp) {
             return false;
         }
         table.histories().forget(number); // The format allows no edits after changes by key.
-        keyedChanges.add(written);
+        keyedChanges.add(changedKeys);
         output.begin(number, DescriptorTable.CHANGES);
-        written.write(to, table.trial());
+        changedKeys.write(to, table.trial());
         output.end();
         return true;
     }

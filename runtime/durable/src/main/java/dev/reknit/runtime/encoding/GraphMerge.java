@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.KeyFold;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.RecordOutput;
+import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
 import java.util.ArrayDeque;
@@ -21,7 +22,7 @@ import java.util.function.LongConsumer;
  * Merges a full checkpoint and its increments into one full checkpoint. Works on the bytes alone: it loads no class,
  * and neither creates nor reads a live object. Not thread-safe.
  *
- * <p>The newest record of each object is kept, changes by key are applied to their maps, and unreachable objects are
+ * <p>The newest version of each object is kept, changes by key are applied to their maps, and unreachable objects are
  * dropped. Object numbers do not change, so later increments also apply to the result, provided that they treat the
  * {@linkplain #forEachLeftOut dropped} objects as unsaved.
  *
@@ -71,16 +72,20 @@ public final class GraphMerge {
         }
     }
 
-    /** Returns whether a kept object of a class has a field that refers to a collection with elements. */
+    /**
+     * Returns whether a kept object of a class has a field that refers to a collection with elements, such as an outbox
+     * with pending messages. Changes by key count as elements.
+     */
     public boolean hasElementsIn(String className, String field) {
         for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
             Descriptor type = stored.typeOf(slot).descriptor;
             if (type.name().equals(className)) {
                 List<Long> collections = new ArrayList<>(1);
                 ByteInput in = stored.input(slot);
-                type.fields()
-                        .forEach(each -> stored.scan()
-                                .skip(each.letter(), in, each.name().equals(field) ? collections::add : null));
+                for (Shape.Field each : type.fields()) {
+                    // Only the wanted field reports the number that it refers to.
+                    stored.scan().skip(each.letter(), in, each.name().equals(field) ? collections::add : null);
+                }
                 if (collections.stream().anyMatch(each -> hasElements(stored.slot(each)))) {
                     return true;
                 }
@@ -146,7 +151,8 @@ public final class GraphMerge {
                 EditEntries.writeRevision(stored.slots().number(slot), revision, output);
             }
         }
-        // In a shared store, this entry keeps the numbers of dropped objects from being assigned again.
+        // In a shared store, this entry keeps the numbers of dropped objects from being assigned again. It is out of
+        // date if a later record has used a higher number.
         Numbering numbering = withRevisions ? Numbering.of(stored) : null;
         if (numbering != null && numbering.number() == stored.slots().highestNumber()) {
             numbering.write(output);

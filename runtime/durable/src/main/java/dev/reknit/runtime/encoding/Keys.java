@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how the changed keys of maps and sets are collected and written. A reader matches changed keys by their
- * encoded bytes, so it matters whether equal keys always have equal bytes.
+ * encoded bytes. A key is <i>equal by bytes</i> if it equals another exactly when their bytes are equal. That holds for
+ * a string, for example, but not for a woven object with its own {@code equals}, which is encoded as its number.
  *
  * @hidden Internal; not part of the API.
  */
@@ -112,12 +113,13 @@ public final class Keys {
 
     /**
      * Returns the element that represents a key in a set of changed keys. Two tokens are equal only if their keys have
-     * the same bytes.
+     * the same bytes. The token of a token is that token itself.
      */
     public static @Nullable Object token(@Nullable Object key) {
         return key instanceof Identity || isKeyEqualByBytes(key, /* sorted= */ false) ? key : new Identity(key);
     }
 
+    /** Returns the key that a {@link #token} represents. */
     @Internal
     public static @Nullable Object ofToken(@Nullable Object token) {
         return token instanceof Identity identity ? identity.key : token;
@@ -134,6 +136,7 @@ public final class Keys {
         return isKeyEqualByBytes(key, /* sorted= */ false);
     }
 
+    /** Returns whether two keys are known to have the same bytes, without encoding them. */
     @Internal
     public static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
         return isKeyEqualByBytes(key, /* sorted= */ false) && Objects.equals(key, other);

@@ -58,12 +58,12 @@ public final class SecondLook {
      * @param written the records of type {@link RecordSink#OBJECTS}; the last may be followed by unused bytes
      */
     void begin(List<byte[]> written) {
-        if (records != written) {
+        if (records != written) { // Only avoids a redundant store.
             records = written;
         }
         objectIndex = 0;
         recordIndex = 0;
-        in.end = 0;
+        in.end = 0; // Makes nextEntry move to the first record.
     }
 
     /** Returns whether all objects have been verified. */
@@ -87,20 +87,19 @@ public final class SecondLook {
      * Verifies the next objects.
      *
      * @param bytes the approximate number of bytes to compare
-     * @param known selects the objects that are already known to have changed, which are skipped
+     * @param isKnownToDiffer selects the objects that are already known to have changed, which are skipped
      * @param changed receives the objects that differ from their written bytes
      */
-    public void goOn(long bytes, Predicate<Object> known, Consumer<Object> changed) {
+    public void goOn(long bytes, Predicate<Object> isKnownToDiffer, Consumer<Object> changed) {
         for (long left = bytes; left > 0 && !isDone(); ) {
             Object next = objects.get(objectIndex++);
-            boolean isSkipped = known.test(next);
-            long result = !edited.isEmpty() && edited.containsKey(next)
-                    ? compareEdited(next, isSkipped)
-                    : compare(next, isSkipped);
+            boolean isSkipped = isKnownToDiffer.test(next);
+            boolean isEdited = !edited.isEmpty() && edited.containsKey(next);
+            long result = isEdited ? compareEdited(next, isSkipped) : compare(next, isSkipped);
             if (isMismatch(result) && !isSkipped) {
                 changed.accept(next);
             }
-            left -= Math.abs(result) + 1;
+            left -= Math.abs(result) + 1; // Each object costs at least 1.
         }
     }
 
@@ -125,7 +124,7 @@ public final class SecondLook {
             type = nextEntry();
         }
         TrialEncoding trial = table.trial();
-        boolean same = !isSkipped && trial.write(next);
+        boolean same = !isSkipped && trial.write(next); // Writing fails if the object cannot be saved.
         int compared = 0;
         do {
             int length = in.count();
@@ -140,7 +139,10 @@ public final class SecondLook {
         return result(same, compared);
     }
 
-    /** Like {@link #compare}, for an object that was written as edits. */
+    /**
+     * Like {@link #compare}, for an object that was written as edits, and so has no whole entry. A woven object is
+     * compared with the fields in its history, and a collection with its full encoding, its <i>body</i>.
+     */
     private long compareEdited(Object next, boolean isSkipped) {
         byte[] body = edited.remove(next);
         if (!isSkipped
@@ -162,7 +164,7 @@ public final class SecondLook {
         return result(same, body.length);
     }
 
-    /** Moves to the next entry, and returns the number of its class. */
+    /** Moves to the next entry, and returns its type: a class number, or a constant of {@link DescriptorTable}. */
     private int nextEntry() {
         while (in.atEnd()) {
             byte[] bytes = records.get(recordIndex++);
@@ -170,7 +172,7 @@ public final class SecondLook {
             in.at = 0;
             in.end = bytes.length;
         }
-        long unused = in.number();
+        long unused = in.number(); // Skips the number of the object.
         return in.count();
     }
 

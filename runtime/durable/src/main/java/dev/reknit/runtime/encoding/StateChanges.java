@@ -30,7 +30,7 @@ public final class StateChanges implements StoredGraph.Observer {
     private final List<Change> changes = new ArrayList<>();
 
     /** The earlier contents of the objects that are compared at the end. */
-    private final Map<Long, StateNode> replaced = new LinkedHashMap<>();
+    private final Map<Long, StateNode> earlierNodes = new LinkedHashMap<>();
 
     /** The object that the current entry changes, as its index in {@link #stored}. New objects come last. */
     private int slot;
@@ -78,25 +78,27 @@ public final class StateChanges implements StoredGraph.Observer {
         } finally {
             found.stored.observe(null);
         }
-        found.replaced.forEach(found::compareObject);
+        found.earlierNodes.forEach(found::compareObject);
         return found.changes;
     }
 
     /** Receives the stored bytes of one object or its changes, before the tree applies them. */
     @Internal
     @Override
-    public void entry(int entrySlot, int type, ByteInput in) {
+    public void entry(int entrySlot, int entryType, ByteInput in) {
         slot = entrySlot;
-        if (type == DescriptorTable.MORE || in.atEnd() || isSkipped()) {
+        if (entryType == DescriptorTable.MORE || in.atEnd() || isSkipped()) {
             return;
         }
+        // Changes begin with their kind, except plain changes by key: those begin with 0 for a removal or 1 for a put.
         byte kind = in.bytes[in.at];
-        // A whole object, or its changed fields, is compared at the end. Edits of a collection arrive in splice.
-        if (type != DescriptorTable.CHANGES || kind == EditEntries.FIELDS) {
-            replaced.put(number(), tree.node(number()));
-        } else if (kind < EditEntries.EDITS || kind == EditEntries.STORED_KEYS) {
-            // Changes by key. Only STORED_KEYS is a prefix; a 0 or 1 already belongs to the first key.
-            in.at += kind == EditEntries.STORED_KEYS ? 1 : 0;
+        boolean isWholeObject = entryType != DescriptorTable.CHANGES;
+        if (isWholeObject || kind == EditEntries.FIELDS) {
+            earlierNodes.put(number(), tree.node(number()));
+        } else if (kind == EditEntries.STORED_KEYS) {
+            in.at++; // Skips the kind.
+            readKeys(in);
+        } else if (kind < EditEntries.EDITS) { // Plain changes by key. The edits of a collection arrive in splice().
             readKeys(in);
         }
     }
@@ -139,7 +141,7 @@ public final class StateChanges implements StoredGraph.Observer {
 
     /** Returns whether the current object is new, or will be compared as a whole at the end. */
     private boolean isSkipped() {
-        return slot >= oldObjectCount || replaced.containsKey(number());
+        return slot >= oldObjectCount || earlierNodes.containsKey(number());
     }
 
     private long number() {
@@ -183,25 +185,27 @@ public final class StateChanges implements StoredGraph.Observer {
      * Compares two lists of elements. The index of each reported change refers to the list after the preceding changes
      * have been applied.
      */
-    private void compareElements(long object, String type, int index, List<StateNode> before, List<StateNode> after) {
-        if (isSet(type)) {
+    private void compareElements(
+            long object, String className, int index, List<StateNode> before, List<StateNode> after) {
+        if (isSet(className)) {
             compareByKey(object, byValue(before), byValue(after), Operation.ADD);
             return;
         }
         // Skip the common prefix and suffix.
         int oldEnd = before.size();
-        int end = after.size();
+        int newEnd = after.size();
         int from = 0;
-        while (from < Math.min(oldEnd, end) && before.get(from).equals(after.get(from))) {
+        while (from < Math.min(oldEnd, newEnd) && before.get(from).equals(after.get(from))) {
             from++;
         }
-        while (from < Math.min(oldEnd, end) && before.get(oldEnd - 1).equals(after.get(end - 1))) {
+        while (from < Math.min(oldEnd, newEnd) && before.get(oldEnd - 1).equals(after.get(newEnd - 1))) {
             oldEnd--;
-            end--;
+            newEnd--;
         }
-        for (int i = from; i < Math.max(oldEnd, end); i++) {
-            if (i >= end) {
-                changes.add(new Change(object, Operation.REMOVE, index + end, before.get(i), null));
+        for (int i = from; i < Math.max(oldEnd, newEnd); i++) {
+            // Each removal shifts the following elements, so all removals have the same index.
+            if (i >= newEnd) {
+                changes.add(new Change(object, Operation.REMOVE, index + newEnd, before.get(i), null));
             } else if (i >= oldEnd) {
                 changes.add(new Change(object, Operation.ADD, index + i, null, after.get(i)));
             } else if (!before.get(i).equals(after.get(i))) {

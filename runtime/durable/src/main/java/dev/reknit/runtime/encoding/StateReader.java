@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the values that a {@link StateWriter} wrote, in the current field order of the reading class. An object is
- * stored as its final fields, its other fields, and then its <i>contents</i>: elements or map entries. The {@code
- * mustWait} methods decide whether the contents are deferred until other objects are complete. Not thread-safe.
+ * stored as its final fields, its other fields, and then its <i>contents</i>: elements or map entries. Not thread-safe.
  *
  * <p>One reader serves a whole graph, and its {@link ReadContext} moves it from object to object:
  *
@@ -45,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object has separate visits for its final fields, its other fields and its contents. A key may therefore still
  * lack the fields that its hash code or order depends on. So the serializer of a hashed or sorted collection asks
- * {@link #mustWait} before each key, and stops if that returns true. The context learns this from {@link #takeWaiting},
- * and continues at the same position once the other objects are loaded.
+ * {@link #mustWait} before each key, and stops if that returns true. Each {@code mustWait} method also records that
+ * answer. The context gets it from {@link #takeWaiting}, and continues at the same position once the other objects are
+ * loaded.
  *
  * <p>The inherited {@code one}, {@code two}, {@code four} and {@code eight} read that many bytes. {@code at} is the
  * position in {@code bytes}, and {@code end} the limit.
@@ -63,7 +63,7 @@ public final class StateReader extends ByteInput {
     private final ReadContext graph;
 
     /** The class whose fields are read; null for none. */
-    private @Nullable StoredClass stored;
+    private @Nullable StoredClass storedClass;
 
     /** Maps the stored fields to the current ones if the class has changed; null otherwise. */
     private @Nullable ChangedFields changed;
@@ -83,7 +83,7 @@ public final class StateReader extends ByteInput {
     /** Checks the order of sorted collections; null until an ambiguous name of a comparator is read. */
     private @Nullable SavedOrders orders;
 
-    /** The argument and the result of the last {@link #reverse}. */
+    /** The argument and the result of the last {@link #reverse}, in this order; empty before the first. */
     private List<Comparator<?>> lastReversal = List.of();
 
     @Internal
@@ -107,7 +107,7 @@ public final class StateReader extends ByteInput {
     /** Returns the current position for a later {@link #goBack}, without moving. */
     @Internal
     public Place leave() {
-        return new Place(bytes, at, end, stored, changed, slot);
+        return new Place(bytes, at, end, storedClass, changed, slot);
     }
 
     /** Moves to the bytes of another object, until {@link #goBack}. */
@@ -126,7 +126,7 @@ public final class StateReader extends ByteInput {
     /** Starts to read the fields of an object. The serializer of its class must already be resolved. */
     @Internal
     public void begin(StoredClass type) {
-        stored = type;
+        storedClass = type;
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         changed = mapping == null
                 ? null
@@ -138,7 +138,7 @@ public final class StateReader extends ByteInput {
         bytes = place.bytes;
         at = place.at;
         end = place.end;
-        stored = place.stored;
+        storedClass = place.stored;
         changed = place.changed;
         slot = place.slot;
         depth--;
@@ -170,7 +170,7 @@ public final class StateReader extends ByteInput {
     /** Returns the version of the codec that wrote the current value. */
     @Internal
     public int version() {
-        return stored == null ? 0 : stored.descriptor.version();
+        return storedClass == null ? 0 : storedClass.descriptor.version();
     }
 
     /** Returns the indexes of the current non-final fields that were not stored. */
@@ -185,7 +185,10 @@ public final class StateReader extends ByteInput {
         return changed == null ? new int[0] : changed.addedFinals();
     }
 
-    /** Continues with the non-final fields, in a visit after the one that has read the final fields. */
+    /**
+     * Continues with the non-final fields, in a visit after the one that has read the final fields. For an unchanged
+     * class, such a visit already begins there.
+     */
     @Internal
     public void passFinalFields() {
         if (changed != null) {
@@ -193,10 +196,10 @@ public final class StateReader extends ByteInput {
         }
     }
 
-    /** Skips the final fields without reading their values. */
+    /** Advances from the first field to the non-final fields, without reading the final ones. */
     @Internal
     public void skipFinalFields() {
-        StoredClass type = stored;
+        StoredClass type = storedClass;
         if (changed != null) {
             changed.passFinalFields();
         } else if (type != null) {
@@ -206,7 +209,7 @@ public final class StateReader extends ByteInput {
         }
     }
 
-    /** Advances past the fields, to the contents. */
+    /** Moves to the contents, once all current fields are read. For an unchanged class, the input is already there. */
     @Internal
     public void passFields() {
         if (changed != null) {
@@ -312,7 +315,7 @@ public final class StateReader extends ByteInput {
     /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */
     @Internal
     public int peekSize() {
-        StoredClass type = stored;
+        StoredClass type = storedClass;
         boolean beginsWithSize = changed == null
                 && type != null
                 && type.finals > 0
@@ -349,7 +352,7 @@ public final class StateReader extends ByteInput {
         if (changed != null && !changed.goToNext(this)) {
             return;
         }
-        if (isRestoredInPlace(existing)) {
+        if (claimForRefill(existing)) {
             graph.refill(objectNumber(), existing);
         } else {
             graph.stored().scan().skip('L', this, /* numbers= */ null);
@@ -357,15 +360,17 @@ public final class StateReader extends ByteInput {
     }
 
     /**
-     * Returns whether the next value is restored into an existing object. Only a numbered object can be. It is not if
-     * the field holds a container's bean that is not state, or if the saved object is going to replace the existing
-     * one.
+     * Claims an existing object as state, and returns whether the next value is restored into it. Only a numbered
+     * object can be. It is not if the field holds a container's bean that is not state, or if the saved object is going
+     * to replace the existing one. Does not advance.
      */
-    private boolean isRestoredInPlace(@Nullable Object existing) {
+    private boolean claimForRefill(@Nullable Object existing) {
         boolean isNumbered = at < end && isAtObject();
-        return isNumbered
-                && graph.claimAsState(slot, existing)
-                && !graph.skipsFilling(new ByteInput(bytes, at + 1, end).number(), existing);
+        if (!isNumbered) {
+            return false;
+        }
+        boolean isState = graph.claimAsState(slot, existing);
+        return isState && !graph.skipsFilling(new ByteInput(bytes, at + 1, end).number(), existing);
     }
 
     /**
@@ -434,7 +439,7 @@ public final class StateReader extends ByteInput {
         if (type.descriptor.kind() == Kind.ENUM && !(serializer instanceof UnknownSerializer)) {
             return ResolvedClass.of(type).constant(count(), serializer, this);
         }
-        StoredClass outer = stored;
+        StoredClass outer = storedClass;
         ChangedFields outerChanged = changed;
         depth++;
         begin(type);
@@ -445,7 +450,7 @@ public final class StateReader extends ByteInput {
         graph.setLenient(wasLenient);
         passFields();
         depth--;
-        stored = outer;
+        storedClass = outer;
         changed = outerChanged;
         return made;
     }
@@ -478,7 +483,10 @@ public final class StateReader extends ByteInput {
         graph.noteMergedKeys(slot, collection);
     }
 
-    /** Notes that the constructor of the current record uses its components. Returns true the first time. */
+    /**
+     * Marks the class of the current record as <i>eager</i>: its constructor uses its components. Returns true if that
+     * is new, and the record has to be constructed again.
+     */
     @Internal
     public boolean foundEager() {
         return graph.markEager(slot);
@@ -572,8 +580,9 @@ public final class StateReader extends ByteInput {
     }
 
     /**
-     * As {@link #mustWait}, for the changes by key of a map or set. If all their keys are inline values, they are
-     * applied at once, so that the comparators of deferred collections see them.
+     * As {@link #mustWait}, for the puts and removals that follow the contents of a map or set. They wait only if one
+     * of their keys is a numbered object. Otherwise they are applied at once, so that the comparators of deferred
+     * collections see them.
      */
     @Internal
     public boolean mustWaitForChanges(Descriptor type) {
@@ -588,9 +597,9 @@ public final class StateReader extends ByteInput {
     /** Returns whether a {@code mustWait} method has deferred the contents, and resets that flag. */
     @Internal
     public boolean takeWaiting() {
-        boolean was = isDeferred;
+        boolean wasDeferred = isDeferred;
         isDeferred = false;
-        return was;
+        return wasDeferred;
     }
 
     // ---- services for single serializers

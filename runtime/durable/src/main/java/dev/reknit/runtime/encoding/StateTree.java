@@ -136,7 +136,7 @@ public final class StateTree {
 
     // ---- entries and elements
 
-    /** Reads the entries that remain in a map's record, and applies its pieces. */
+    /** Reads the entries that follow a map's fields, and applies its pieces. */
     private Map<StateNode, StateNode> allEntries(int slot, ByteInput in) {
         Map<StateNode, StateNode> entries = new LinkedHashMap<>();
         entries(in, entries);
@@ -153,7 +153,7 @@ public final class StateTree {
         }
     }
 
-    /** Applies a piece that follows the record of a map: either more entries, or changes by key. */
+    /** Applies a piece that follows the stored bytes of a map: either more entries, or changes by key. */
     private void applyToMap(Piece piece, Map<StateNode, StateNode> to) {
         ByteInput in = stored.input(piece);
         if (piece.kind() == DescriptorTable.MORE) {
@@ -171,22 +171,22 @@ public final class StateTree {
         }
     }
 
-    /** Reads the elements that remain in the record of a collection or array, and applies its pieces. */
+    /** Reads the elements that follow the fields of a collection or array, and applies its pieces. */
     private List<StateNode> allElements(int slot, Descriptor type, ByteInput in) {
         List<StateNode> elements = new ArrayList<>();
         elements(type, in, elements);
-        Set<StateNode> changed = null; // Created by the first change by key.
+        Set<StateNode> asSet = null; // Created by the first change by key.
         for (Piece each : stored.pieces(slot)) {
             if (each.kind() == DescriptorTable.MORE) {
                 elements(type, stored.input(each), elements);
             } else {
-                if (changed == null) {
-                    changed = new LinkedHashSet<>(elements);
+                if (asSet == null) {
+                    asSet = new LinkedHashSet<>(elements);
                 }
-                applyToSet(stored.input(each), changed);
+                applyToSet(stored.input(each), asSet);
             }
         }
-        return changed == null ? elements : new ArrayList<>(changed);
+        return asSet == null ? elements : new ArrayList<>(asSet);
     }
 
     void elements(Descriptor type, ByteInput in, List<StateNode> to) {
@@ -227,10 +227,17 @@ public final class StateTree {
     private static boolean hasKnownOrder(Descriptor type, Map<String, StateNode> fields, Collection<StateNode> keys) {
         return type.name().startsWith("java.util.Tree")
                 && new StateNode.Value("null", null).equals(fields.get("comparator"))
-                && keys.stream()
-                        .allMatch(each -> each instanceof StateNode.Value key
-                                && key.value() != null
-                                && key.type().equals(key.value().getClass().getSimpleName()));
+                && keys.stream().allMatch(StateTree::isStringOrBoxed);
+    }
+
+    /**
+     * Returns whether a node holds a string or a boxed primitive. Any other value is held as text, so the type of its
+     * node is not the class of the held object.
+     */
+    private static boolean isStringOrBoxed(StateNode node) {
+        return node instanceof StateNode.Value key
+                && key.value() != null
+                && key.type().equals(key.value().getClass().getSimpleName());
     }
 
     private static void sortByKey(Map<StateNode, StateNode> linked) {
@@ -267,17 +274,17 @@ public final class StateTree {
     }
 
     private StateNode reference(ByteInput in) {
-        int at = in.at;
+        int tagAt = in.at;
         return switch (in.one()) {
             case Tag.NULL -> new StateNode.Value("null", null);
             case Tag.OBJECT -> new StateNode.Reference(in.number());
-            case Tag.VALUE -> inlineValue(stored.stored(in.count()).descriptor, at, in);
-            default -> jdkValue(at, in);
+            case Tag.VALUE -> inlineValue(stored.stored(in.count()).descriptor, tagAt, in);
+            default -> jdkValue(tagAt, in);
         };
     }
 
-    /** Reads a value that is stored in place, and whose tag is at the offset {@code at}. Its node has no number. */
-    private StateNode inlineValue(Descriptor type, int at, ByteInput in) {
+    /** Reads a value that is stored in place, and whose tag is at the offset {@code tagAt}. Its node has no number. */
+    private StateNode inlineValue(Descriptor type, int tagAt, ByteInput in) {
         return switch (type.kind()) {
             case ENUM -> {
                 int index = in.count();
@@ -294,24 +301,26 @@ public final class StateTree {
                 }
                 yield new StateNode.Elements(0, type.name(), Map.of(), parts);
             }
-            default ->
-                BuiltIns.named(type.name()) != null && !type.name().equals(Class.class.getName())
-                        ? jdkValue(at, in)
-                        : new StateNode.Fields(0, type.name(), fields(type, in));
+            default -> {
+                // Creating a saved Class object would load the class that it names.
+                boolean canCreate =
+                        BuiltIns.named(type.name()) != null && !type.name().equals(Class.class.getName());
+                yield canCreate ? jdkValue(tagAt, in) : new StateNode.Fields(0, type.name(), fields(type, in));
+            }
         };
     }
 
-    /** Reads a JDK value, whose class is available. */
-    private StateNode jdkValue(int at, ByteInput in) {
-        in.at = at;
+    /** Reads a JDK value again from its tag. Keeps a string or boxed primitive, and turns any other value into text. */
+    private StateNode jdkValue(int tagAt, ByteInput in) {
+        in.at = tagAt;
         Object value = jdkLoader.value(in);
-        boolean plain = value instanceof String
+        boolean isPlain = value instanceof String
                 || value instanceof Boolean
                 || value instanceof Character
                 || value instanceof Number;
         return new StateNode.Value(
                 value.getClass().getSimpleName(),
-                plain && value.getClass().getPackageName().equals("java.lang") ? value : value.toString());
+                isPlain && value.getClass().getPackageName().equals("java.lang") ? value : value.toString());
     }
 
     private static String simpleName(String name) {

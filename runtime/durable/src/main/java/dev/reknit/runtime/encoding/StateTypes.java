@@ -122,20 +122,20 @@ public final class StateTypes {
      * @param owners resolves references to other durable objects
      */
     public static StateTypes of(@Nullable ClassLoader loader, Collection<String> names, StateOwners owners) {
-        List<Class<?>> named = new ArrayList<>();
+        List<Class<?>> given = new ArrayList<>();
         for (String each : names) {
             try {
                 if (!each.startsWith(RenamedClasses.PREFIX)) {
-                    named.add(Class.forName(each, false, loader));
+                    given.add(Class.forName(each, false, loader));
                 }
             } catch (ClassNotFoundException | LinkageError e) {
                 continue; // The missing class is reported if the state has an object of it.
             }
         }
         StateTypes types = new StateTypes(
-                loader, owners, List.copyOf(named), new ConcurrentHashMap<>(), null, new RenamedClasses(loader, names));
-        DeclaredTypes.from(named).forEach(types::add);
-        named.forEach(types::add);
+                loader, owners, List.copyOf(given), new ConcurrentHashMap<>(), null, new RenamedClasses(loader, names));
+        DeclaredTypes.from(given).forEach(types::add);
+        given.forEach(types::add);
         return types;
     }
 
@@ -362,11 +362,11 @@ public final class StateTypes {
     /** Returns whether a class is a subtype of an allowed class, or shares the package of an allowed library class. */
     private static boolean isAllowedThrough(Class<?> type, Class<?> allowed) {
         return allowed.isAssignableFrom(type)
-                || (CapturableTypes.isLibrary(allowed) && hasLevelInPackageOf(type, allowed));
+                || (CapturableTypes.isLibrary(allowed) && isOrExtendsClassBeside(type, allowed));
     }
 
     /** Returns whether a class, or one of its superclasses, is in the package of another class. */
-    private static boolean hasLevelInPackageOf(Class<?> type, Class<?> other) {
+    private static boolean isOrExtendsClassBeside(Class<?> type, Class<?> other) {
         return FieldsSerializer.levels(type).stream()
                 .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
     }
@@ -452,10 +452,9 @@ public final class StateTypes {
         if (type.isArray()) {
             return isAllowedInForm(type.getComponentType(), host);
         }
-        // The second test accepts the classes beside the host or one of its superclasses, such as a serialization
-        // proxy.
+        // The second test accepts a class in the package of the host or its superclasses, such as its proxy.
         return isPlatform(type)
-                || hasLevelInPackageOf(host, type)
+                || isOrExtendsClassBeside(host, type)
                 || named(type.getName()) == type
                 || isAllowedLibrary(type);
     }

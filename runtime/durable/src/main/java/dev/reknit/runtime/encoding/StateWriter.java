@@ -59,10 +59,10 @@ public class StateWriter extends ByteOutput {
     @Nullable
     Object sortedCollection;
 
-    /** The class of the last serializer lookup, whose result is {@link #serializer}. */
+    /** The class of the last serializer lookup, whose result is {@link #lastSerializer}. */
     private @Nullable Class<?> lastType;
 
-    private @Nullable Serializer serializer;
+    private @Nullable Serializer lastSerializer;
 
     /** The method whose arguments are written, for error messages; null if unknown. */
     private @Nullable Object call;
@@ -144,10 +144,10 @@ public class StateWriter extends ByteOutput {
      */
     @Internal
     public Serializer formOf(Class<?> type) {
-        Serializer last = serializer;
+        Serializer last = lastSerializer;
         if (last == null || type != lastType) {
             last = Serializers.of(type);
-            serializer = last;
+            lastSerializer = last;
             lastType = type;
         }
         return last;
@@ -262,7 +262,7 @@ public class StateWriter extends ByteOutput {
 
     /** Sets the method whose arguments are written, for error messages. */
     void call(Object method) {
-        if (call != method) {
+        if (call != method) { // Only avoids a redundant store.
             call = method;
         }
     }

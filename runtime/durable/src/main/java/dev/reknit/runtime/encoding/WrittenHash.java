@@ -113,7 +113,7 @@ public final class WrittenHash implements WrittenValues {
     private static final long OPAQUE = 1;
 
     private final ObjectTable table;
-    private final FieldSum fields;
+    private final FieldSum fieldSum;
 
     /**
      * The objects added to collections, which the call may still change. They are hashed at the end of the call, like
@@ -143,7 +143,7 @@ public final class WrittenHash implements WrittenValues {
 
     WrittenHash(ObjectTable table) {
         this.table = table;
-        this.fields = new FieldSum(this, table);
+        this.fieldSum = new FieldSum(this, table);
     }
 
     @Internal
@@ -276,7 +276,7 @@ public final class WrittenHash implements WrittenValues {
     @Override
     public void given(@Nullable Object value) {
         if (value == null || Digest.tells(value)) {
-            budget--;
+            budget--; // As in spendBudget(); value() checks the result.
             add(Digest.of(value), 1);
         } else if (deferred.size() < MAX_VALUES) {
             deferred.add(value);
@@ -301,7 +301,7 @@ public final class WrittenHash implements WrittenValues {
     public void fields(Object holder, @Nullable Object[] before, int from, int to) {
         HashedClass type = classOf(holder);
         if (type.isWoven && spendBudget() && isOwnedElseMarkUnknown(holder, type)) {
-            add(fields.ofChanging((Saveable) holder, MAX_DEPTH, before, from, to), 1);
+            add(fieldSum.ofChanging((Saveable) holder, MAX_DEPTH, before, from, to), 1);
         }
     }
 
@@ -443,7 +443,7 @@ public final class WrittenHash implements WrittenValues {
             if (isDurable || !isOwnedElseMarkUnknown(value, type)) {
                 return OPAQUE;
             }
-            return OPAQUE + fields.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST);
+            return OPAQUE + fieldSum.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST);
         }
         boolean isStoredByCall = depth == MAX_DEPTH;
         return OPAQUE + (isStoredByCall ? ofUntracked(value) : ofImmutableContainer(value, depth - 1));

@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
  * interchangeable. So each object gets a <i>label</i>, a hash of the position at which it first became reachable. The
  * label stays when the object moves, and is saved with the state.
  *
+ * <p>The root has the label 1. A new order in a map, for example, gets a hash of the map's label, the salt of the call,
+ * and the contents of its key. If a {@link Walk} reaches an object at several positions, the candidate that leaves its
+ * queue first wins. New labels are tentative until {@link #end} keeps or discards them.
+ *
  * <p>A reference to a <i>small</i> object is hashed by contents rather than by label. A shared constant would otherwise
  * be an old object in a process that has stored it before, and a new one in a process that has loaded a copy.
  *
  * <p>Guarded by the lock of the state.
- *
- * <p>The root has the label 1. A new order in a map, for example, gets a hash of the map's label, the salt of the call,
- * and the contents of its key. If a {@link Walk} reaches an object at several positions, the candidate that leaves its
- * queue first wins. New labels are tentative until {@link #end} keeps or discards them.
  */
 final class ObjectLabels {
     /** The maximum number of objects and elements that are reachable from a small object. */
@@ -65,7 +65,10 @@ final class ObjectLabels {
     /** The labels added by calls that may still be rolled back. */
     private Map<Object, Long> tentative = new IdentityHashMap<>(4);
 
-    /** The number of objects and elements that {@link #ofContents} may still read, which also ends cycles. */
+    /**
+     * The number of objects and elements that may still be read, which also ends cycles. {@link #ofContents} sets it,
+     * {@link #ofValue} charges it, and {@link #wasSmall} then tells whether it has sufficed.
+     */
     private int budget;
 
     /** An object, and a label that it may get. */
@@ -125,8 +128,8 @@ final class ObjectLabels {
                 if (key == null && value == null) {
                     continue;
                 }
-                // A position is identified by its slot, or by the contents of its key if the holder has no order.
-                long name = each.slot() == PartReader.UNORDERED ? ofContents(each.key()) : each.slot();
+                // A position is a field or an index, or the contents of a key if the holder has no order.
+                long name = each.place() == PartReader.UNORDERED ? ofContents(each.key()) : each.place();
                 long position = Digest.mix(base, name);
                 if (key != null) {
                     candidates.add(new Candidate(position, key));
@@ -178,7 +181,7 @@ final class ObjectLabels {
     }
 
     private static long combine(Part part, long key, long value) {
-        return Digest.mix(Digest.mix(Digest.mix(1, part.slot()), key), value);
+        return Digest.mix(Digest.mix(Digest.mix(1, part.place()), key), value);
     }
 
     /** Hashes a small value by its contents, and any other by its label. */
@@ -199,6 +202,7 @@ final class ObjectLabels {
 
     /** Returns a hash of everything that is reachable from a value; 0 if the value is not small. */
     private long ofContents(@Nullable Object value) {
+        // An inline value has no label, so it is hashed by contents whatever its size.
         budget = value != null && hasIdentity(value) ? MAX_SMALL : Integer.MAX_VALUE;
         long hash = ofValue(value);
         return wasSmall() ? hash : 0;
@@ -296,10 +300,10 @@ final class ObjectLabels {
      *     discarded
      */
     byte[] save(List<Object> written, boolean isCommitted) {
-        // A state without committed labels gets an empty buffer, which also skips the loop.
-        ByteBuffer to = ByteBuffer.allocate(committed.isEmpty() ? 0 : 2 * Long.BYTES * written.size());
+        int count = committed.isEmpty() ? 0 : written.size(); // Nothing is saved until the state has been labeled.
+        ByteBuffer to = ByteBuffer.allocate(2 * Long.BYTES * count);
         Map<Object, Long> kept = new IdentityHashMap<>(4);
-        for (int i = 0; i < written.size() && to.hasRemaining(); i++) {
+        for (int i = 0; i < count; i++) {
             Object each = written.get(i);
             long label = label(each);
             if (label != 0) {

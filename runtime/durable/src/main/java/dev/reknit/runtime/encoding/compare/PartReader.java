@@ -28,18 +28,19 @@ import org.jspecify.annotations.Nullable;
  * put} methods collect the values instead of encoding them. Not thread-safe.
  */
 final class PartReader extends StateWriter {
-    /** The slot of the parts whose order has no meaning. */
+    /** The place of the parts whose order has no meaning. */
     static final long UNORDERED = -1;
 
+    /** The values that the {@code put} methods have collected during the current {@link #collectValues}. */
     private List<@Nullable Object> values = new ArrayList<>();
 
     /**
      * A field, element or entry.
      *
-     * @param slot a hash of the field's name, the index of the element, or {@link #UNORDERED}
+     * @param place a hash of the field's name, the index of the element, or {@link #UNORDERED}
      * @param key the key of a map entry, or the element of any other collection; null for a field
      */
-    record Part(long slot, @Nullable Object key, @Nullable Object value) {}
+    record Part(long place, @Nullable Object key, @Nullable Object value) {}
 
     /** A primitive value. Unlike a boxed 0, a primitive 0 equals the default of a field. */
     record Bits(long value) {}
@@ -48,7 +49,11 @@ final class PartReader extends StateWriter {
         super(table.classes(), table);
     }
 
-    /** Returns the parts of an object; none if it cannot be saved. Fields with their default value are left out. */
+    /**
+     * Returns the parts of an object; none if it cannot be saved. Fields with their default value are left out.
+     *
+     * @param withFinalFields false to leave out the final fields of an object that is saved field by field
+     */
     List<Part> parts(Object object, boolean withFinalFields) {
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
@@ -58,21 +63,21 @@ final class PartReader extends StateWriter {
                 && (object instanceof Map || object instanceof Collection)) {
             return elements(object);
         }
-        List<@Nullable Object> read = read(object, serializer);
+        List<@Nullable Object> written = collectValues(object, serializer);
         if (isSerializedForm) {
-            return ofForm(read);
+            return ofForm(written);
         }
-        return ofFields(type, read, withFinalFields);
+        return ofFields(type, written, withFinalFields);
     }
 
     /** Returns the written values as parts: named after their fields if they match those one to one, else by index. */
-    private static List<Part> ofFields(Descriptor type, List<@Nullable Object> read, boolean withFinalFields) {
-        boolean hasFields =
-                type.contents() == Contents.NONE && read.size() == type.fields().size();
-        List<Part> parts = new ArrayList<>(read.size());
-        for (int i = 0; i < read.size(); i++) {
-            Object value = read.get(i);
-            Shape.Field field = hasFields ? type.fields().get(i) : null;
+    private static List<Part> ofFields(Descriptor type, List<@Nullable Object> written, boolean withFinalFields) {
+        boolean isOneValuePerField = type.contents() == Contents.NONE
+                && written.size() == type.fields().size();
+        List<Part> parts = new ArrayList<>(written.size());
+        for (int i = 0; i < written.size(); i++) {
+            Object value = written.get(i);
+            Shape.Field field = isOneValuePerField ? type.fields().get(i) : null;
             boolean isDefault = value == null || (value instanceof Bits bits && bits.value == 0);
             boolean isLeftOut = field != null && field.isFinal() && !withFinalFields && type.kind() == Kind.OBJECT;
             if (!isDefault && !isLeftOut) {
@@ -118,7 +123,7 @@ final class PartReader extends StateWriter {
      * Returns the values that a serializer writes for an object. If the serializer writes text or array data directly,
      * a hash of that data is the last value.
      */
-    private List<@Nullable Object> read(Object object, Serializer serializer) {
+    private List<@Nullable Object> collectValues(Object object, Serializer serializer) {
         values = new ArrayList<>();
         try {
             serializer.write(object, this);
@@ -130,8 +135,8 @@ final class PartReader extends StateWriter {
             return List.of(); // The next snapshot reports the failure.
         } finally {
             values = new ArrayList<>();
-            cutTo(0);
-            given(false); // A failure within the final fields of a durable object leaves this flag set.
+            cutTo(0); // Discards the bytes.
+            given(false); // A failure within the final fields of a durable object leaves isGiven() true.
         }
     }
 
@@ -155,6 +160,8 @@ final class PartReader extends StateWriter {
         }
         return Digest.mix(hash, word);
     }
+
+    // ---- collecting values; the inherited putBoolean, putChar and putInt call these methods
 
     @Override
     public void putByte(byte value) {

@@ -33,11 +33,13 @@ public enum BuiltIns {
     CALENDARS(true),
     OTHERS(true);
 
+    /** The serializers that have been used, by stored name. A name without a serializer has an empty value. */
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
     /** Whether an application's codec wins. An earlier release lacked these families, so such codecs exist. */
     private final boolean yieldsToCodec;
 
+    /** Whether {@link #serializers} has checked the stack before the first use of this family. */
     private volatile boolean initialized;
 
     BuiltIns(boolean yieldsToCodec) {
@@ -47,8 +49,11 @@ public enum BuiltIns {
     /** Returns the serializer of a JDK class or its tracked subclass; null if there is none. */
     public static @Nullable Serializer of(Class<?> type) {
         Serializer common = common(type);
-        BuiltIns family = common == null ? familyOf(type) : null;
-        return family == null ? common : family.find(type);
+        if (common != null) {
+            return common;
+        }
+        BuiltIns family = familyOf(type);
+        return family == null ? null : family.find(type);
     }
 
     /** Returns whether a codec takes precedence over the serializer of a class. */
@@ -59,6 +64,7 @@ public enum BuiltIns {
 
     /** Returns the only family that can have a serializer for a class that is not common; null if there is none. */
     private static @Nullable BuiltIns familyOf(Class<?> type) {
+        // A charset or a path may have a class outside the java packages, which the search below would skip.
         if (Charset.class.isAssignableFrom(type) || Path.class.isAssignableFrom(type)) {
             return PLATFORM;
         }
@@ -76,6 +82,7 @@ public enum BuiltIns {
         return null;
     }
 
+    /** Looks a class up in this family. All charsets share one serializer, and so do all enum sets. */
     private @Nullable Serializer find(Class<?> type) {
         if (Charset.class.isAssignableFrom(type)) {
             return serializers().get(Charset.class);
@@ -122,7 +129,10 @@ public enum BuiltIns {
         return isJdkOrTrackedClass(type) ? common(jdkName(type)) : null;
     }
 
-    /** Returns the one serializer of a common class, whether it is asked for by its class name or its stored name. */
+    /**
+     * Returns the one serializer of a common class, by its class name or its stored name; null for any other class.
+     * Each call creates a candidate to learn the stored name, and {@link #BY_NAME} keeps the first one.
+     */
     private static @Nullable Serializer common(String name) {
         StackReserve.require();
         Serializer created = Values.create(name);

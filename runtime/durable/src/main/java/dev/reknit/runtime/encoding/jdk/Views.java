@@ -37,7 +37,9 @@ import java.util.stream.Stream;
 public final class Views extends Serializer {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
+    /** The samples for {@link #add}. They implement all interfaces of maps and sets that the factories require. */
     private static final TreeMap<Object, Object> MAP = new TreeMap<>();
+
     private static final TreeSet<Object> SET = new TreeSet<>();
 
     static {
@@ -85,7 +87,7 @@ public final class Views extends Serializer {
         this.make = make;
     }
 
-    /** Returns a shape with one final field, {@code of}, which holds the collection behind the view. */
+    /** Returns a shape with one final ({@code =}) field, {@code of}, which holds the backing collection. */
     private static Shape shape(String name) {
         return Shape.parse(name + "\n=of Ljava/lang/Object;");
     }
@@ -95,13 +97,13 @@ public final class Views extends Serializer {
      * find the classes of its results, which are not public.
      */
     @SafeVarargs
-    private static <T> void add(String name, Function<T, Object> of, T... samples) {
+    private static <T> void add(String name, Function<T, Object> factory, T... samples) {
         Views serializer = new Views(
-                of.apply(samples[0]).getClass(),
+                factory.apply(samples[0]).getClass(),
                 "java.util.Collections." + name,
-                from -> of.apply(Views.<T>takeBacking(from)));
+                from -> factory.apply(Views.<T>takeBacking(from)));
         for (T each : samples) {
-            ALL.put(of.apply(each).getClass(), serializer);
+            ALL.put(factory.apply(each).getClass(), serializer);
         }
     }
 
@@ -122,9 +124,9 @@ public final class Views extends Serializer {
                 .orElseThrow();
         Views.<Object>add(
                 name,
-                shown -> {
+                backing -> {
                     try {
-                        return method.invoke(null, shown);
+                        return method.invoke(null, backing);
                     } catch (ReflectiveOperationException e) {
                         throw new IllegalArgumentException(e);
                     }
@@ -150,10 +152,10 @@ public final class Views extends Serializer {
     /** Returns the backing collection, which is the first field in the serialized form of a view. */
     @Override
     public Object shown(Object view) {
-        Object shown = Shown.by(view).get(0);
-        return shown.getClass().getName().equals("java.util.CollSer")
-                ? Copies.BY_VIEW.computeIfAbsent(view, Copies::of)
-                : shown;
+        Object backing = Shown.by(view).get(0);
+        // The serialized form has only a proxy in place of a collection of List.of and the like.
+        boolean isProxy = backing.getClass().getName().equals("java.util.CollSer");
+        return isProxy ? Copies.BY_VIEW.computeIfAbsent(view, Copies::of) : backing;
     }
 
     /**

@@ -32,6 +32,7 @@ final class AssignedFinals {
     /** The constant with the names of a class's generated fields, separated by commas. */
     private static final String GENERATED = "reknit$generated";
 
+    /** The names of the generated fields that a class declares. */
     private static final ClassValue<Set<String>> NAMES = new ClassValue<>() {
         @Override
         protected Set<String> computeValue(Class<?> type) {
@@ -69,6 +70,7 @@ final class AssignedFinals {
         return NAMES.get(field.getDeclaringClass()).contains(field.getName());
     }
 
+    /** Returns whether the saved object in a slot, its index in the stored graph, replaces a constructed one. */
     boolean isReplaced(int slot) {
         return replacedSlots.get(slot);
     }
@@ -79,6 +81,7 @@ final class AssignedFinals {
         if (stored.letter() == 'L' && in.isAtObject()) {
             assignObject(field, holder, isGenerated, in.objectNumber());
         } else if (isGenerated && Serializers.isInline(Instances.get(field, holder))) {
+            // The saved and the constructed value are both primitive or inline, so nothing has to be paired first.
             Object value = in.boxed(stored.letter());
             Instances.set(
                     field,
@@ -90,13 +93,15 @@ final class AssignedFinals {
     private void assignObject(Field field, Object holder, boolean isGenerated, long number) {
         int slot = loader.stored().slot(number);
         Descriptor saved = loader.stored().typeOf(slot).descriptor;
-        if (Form.of(saved) == Form.RESOLVED || (isGenerated && saved.isFixed())) {
-            // The constructed object cannot be filled: only readResolve creates it, or it is generated and immutable.
+        boolean needsReadResolve = Form.of(saved) == Form.RESOLVED;
+        if (needsReadResolve || (isGenerated && saved.isFixed())) {
+            // The constructed object cannot be filled, and must not stay. A fixed object is one that cannot change.
             replacedSlots.set(slot);
             afterFinals.add(() -> Instances.set(field, holder, loader.object(number)));
         } else if (isGenerated) {
-            generatedSlots.set(slot);
+            generatedSlots.set(slot); // The object is filled, and then all its own final fields count as generated.
         } else if (saved.isFixed() && saved.kind() != Kind.OBJECT && Verification.isOn()) {
+            // The field keeps an immutable object, which is compared. One that is saved by fields is paired instead.
             Object constructed = Instances.get(field, holder);
             if (constructed != null && !SaveableSerializer.isSupplied(constructed)) {
                 afterFinals.add(() -> kept.add(new Kept(field, constructed, loader.object(number))));

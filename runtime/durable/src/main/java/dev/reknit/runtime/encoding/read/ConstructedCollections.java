@@ -66,7 +66,10 @@ final class ConstructedCollections {
                 && !(backing instanceof KeySetView<?, ?> keys && keys.getMappedValue() == null);
     }
 
-    /** Returns the collection behind all views, or the object itself. A set that is backed by a map is no view. */
+    /**
+     * Returns the collection behind all views, or the object itself. It stops at a set that is backed by a map, since a
+     * map has another kind of contents.
+     */
     static Object backing(Object existing) {
         if (Serializers.of(existing) instanceof Views view) {
             Object behind = view.shown(existing);
@@ -81,11 +84,10 @@ final class ConstructedCollections {
         if (!(loader.serializer(stored.typeOf(slot)) instanceof Views)) {
             return slot;
         }
-        List<Long> shown = new ArrayList<>(1);
-        stored.scan().object(stored, slot, shown::add);
-        return shown.size() == 1 && isMap(stored.slot(shown.get(0))) == isMap(slot)
-                ? backing(stored.slot(shown.get(0)))
-                : slot;
+        List<Long> behind = new ArrayList<>(1);
+        stored.scan().object(stored, slot, behind::add);
+        boolean isSameFamily = behind.size() == 1 && isMap(stored.slot(behind.get(0))) == isMap(slot);
+        return isSameFamily ? backing(stored.slot(behind.get(0))) : slot;
     }
 
     private boolean isMap(int slot) {
@@ -95,14 +97,14 @@ final class ConstructedCollections {
     /** Returns whether a plain collection, or a list of {@code Arrays.asList}, can be filled from a record. */
     boolean canTake(int slot, Object existing, Serializer current) {
         Serializer savedWith = loader.serializer(stored.typeOf(slot));
-        if (!isPlain(current)) {
-            return savedWith == current && size(slot) == ((List<?>) existing).size();
+        if (!isPlain(current)) { // A list of Arrays.asList, whose size is fixed.
+            return savedWith == current && savedSize(slot) == ((List<?>) existing).size();
         }
         if (!isPlain(savedWith)
                 || savedWith.descriptor().contents() != current.descriptor().contents()) {
             return false;
         }
-        return !(existing instanceof BlockingQueue<?> queue) || size(slot) <= capacity(queue);
+        return !(existing instanceof BlockingQueue<?> queue) || savedSize(slot) <= capacity(queue);
     }
 
     private static long capacity(BlockingQueue<?> queue) {
@@ -110,17 +112,18 @@ final class ConstructedCollections {
     }
 
     /** Counts the elements of a saved collection, without its changes by key. */
-    private int size(int slot) {
+    private int savedSize(int slot) {
         ByteInput in = stored.atFields(slot);
         stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
-        int size = count(in);
+        int size = skipElements(in);
         for (StoredGraph.Piece each : stored.pieces(slot)) {
-            size += each.kind() == DescriptorTable.MORE ? count(stored.input(each)) : 0;
+            size += each.kind() == DescriptorTable.MORE ? skipElements(stored.input(each)) : 0;
         }
         return size;
     }
 
-    private int count(ByteInput in) {
+    /** Advances to the end of the input, and returns the number of elements passed. */
+    private int skipElements(ByteInput in) {
         int count = 0;
         for (; !in.atEnd(); count++) {
             stored.scan().skip('L', in, /* numbers= */ null);
@@ -152,7 +155,10 @@ final class ConstructedCollections {
                 && (saved.version() == 0 || saved.isFixed());
     }
 
-    /** Returns whether a constructed collection accepts such contents, and does not already represent a saved one. */
+    /**
+     * Returns whether a constructed collection accepts such contents, and neither it nor the map behind it already
+     * represents a saved one. A blocking queue is excluded, since it may lack the capacity.
+     */
     private boolean canReceive(Object target, Object recovered) {
         boolean isSameFamily =
                 target instanceof Map<?, ?> ? recovered instanceof Map<?, ?> : recovered instanceof Collection<?>;
@@ -179,7 +185,7 @@ final class ConstructedCollections {
                 target.addAll(source);
                 isComplete = target.size() == source.size();
             }
-            if (!isComplete) {
+            if (!isComplete) { // The target has treated some keys as equal.
                 loader.collapsed.add(Serializers.of(each.getKey()).descriptor().name());
             }
         }

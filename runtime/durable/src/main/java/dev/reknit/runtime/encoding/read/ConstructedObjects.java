@@ -66,12 +66,12 @@ public final class ConstructedObjects {
     private final Slots slots;
     private final StateReader reader;
     /** Restores the mutable objects within fixed ones. */
-    private final FixedParts fixed;
+    private final FixedParts fixedParts;
 
-    private final AssignedFinals assigned;
+    private final AssignedFinals assignedFinals;
 
     /** Null unless all final fields get their saved values. */
-    private @Nullable RecoveredFinals recovered;
+    private @Nullable RecoveredFinals recoveredFinals;
 
     /** The durable object; null if none is filled. */
     private @Nullable Object root;
@@ -84,8 +84,8 @@ public final class ConstructedObjects {
         stored = loader.stored();
         slots = stored.slots();
         reader = loader.reader;
-        fixed = new FixedParts(loader, /* pairing= */ null);
-        assigned = new AssignedFinals(loader, afterFinals);
+        fixedParts = new FixedParts(loader, /* pairing= */ null);
+        assignedFinals = new AssignedFinals(loader, afterFinals);
     }
 
     // ---- the steps of a load
@@ -95,12 +95,12 @@ public final class ConstructedObjects {
         this.root = root;
         Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
         boolean recoverAll = declared != null && declared.recoverFinals();
-        recovered = recoverAll ? new RecoveredFinals(loader, fixed, afterFinals) : null;
+        recoveredFinals = recoverAll ? new RecoveredFinals(loader, fixedParts, afterFinals) : null;
     }
 
     /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
     boolean skipsFilling(int slot, @Nullable Object existing) {
-        return recovered != null ? recovered.skipsFilling(slot, existing) : assigned.isReplaced(slot);
+        return recoveredFinals != null ? recoveredFinals.skipsFilling(slot, existing) : assignedFinals.isReplaced(slot);
     }
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
@@ -122,8 +122,8 @@ public final class ConstructedObjects {
         watchIfStatic(number, existing);
         if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && type.descriptor.isFixed()) {
             // A library's immutable object stays as constructed, and only the mutable objects within it are filled.
-            if (fixed.reachesMutable(number)) {
-                fixed.refill(slot, existing);
+            if (fixedParts.reachesMutable(number)) {
+                fixedParts.refill(slot, existing);
             }
         } else if (serializer.fillsLater()) {
             refillInPlace(slot, existing, type, serializer);
@@ -141,7 +141,8 @@ public final class ConstructedObjects {
         }
         pair(slot, existing, type, saved, serializer);
         // In a reload of a shared object, PartReuse refills a live collection later, and only if it has changed.
-        if (loader.reuse != null && loader.reuse.takeConstructed(slot, existing)) {
+        boolean isLeftToReuse = loader.reuse != null && loader.reuse.takeConstructed(slot, existing);
+        if (isLeftToReuse) {
             assignFinals(slot, existing, serializer);
             return;
         }
@@ -154,7 +155,7 @@ public final class ConstructedObjects {
         loader.loadLater(slot, place);
         // A fixed JDK holder, such as an Optional, has nothing left to load, but may hold a mutable object.
         if (serializer instanceof BuiltIn && type.descriptor.isFixed()) {
-            fixed.refill(slot, existing);
+            fixedParts.refill(slot, existing);
         }
     }
 
@@ -174,7 +175,7 @@ public final class ConstructedObjects {
             return;
         }
         Field field = StaticFields.holding(existing, root);
-        if (field != null && !statics.containsKey(field) && fixed.reachesMutable(number)) {
+        if (field != null && !statics.containsKey(field) && fixedParts.reachesMutable(number)) {
             statics.put(field, Verification.watch(existing));
         }
     }
@@ -182,7 +183,7 @@ public final class ConstructedObjects {
     /** Offers each saved final field to the chosen rule, which assigns it now, later or not at all. */
     private void assignFinals(int slot, Object existing, Serializer serializer) {
         StoredClass type = stored.typeOf(slot);
-        RecoveredFinals recoverAll = recovered;
+        RecoveredFinals recoverAll = recoveredFinals;
         if (recoverAll != null) {
             recoverAll.filled(existing);
             if (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer) {
@@ -199,7 +200,7 @@ public final class ConstructedObjects {
                     type,
                     reader,
                     loader,
-                    (field, saved, in) -> assigned.assign(field, existing, slot, saved, in));
+                    (field, saved, in) -> assignedFinals.assign(field, existing, slot, saved, in));
             differing.addAll(FinalFields.differing(existing, type, reader, loader));
         }
     }
@@ -212,8 +213,8 @@ public final class ConstructedObjects {
 
     /** Runs the actions that had to wait until all final fields were paired with saved objects. */
     void finish() {
-        if (recovered != null) {
-            recovered.pairIndirectly();
+        if (recoveredFinals != null) {
+            recoveredFinals.pairIndirectly();
         }
         while (!afterFinals.isEmpty()) {
             afterFinals.remove(afterFinals.size() - 1).run();
@@ -222,8 +223,8 @@ public final class ConstructedObjects {
 
     /** Runs the actions that had to wait until all saved collections had their contents. */
     void complete() {
-        if (recovered != null) {
-            recovered.complete();
+        if (recoveredFinals != null) {
+            recoveredFinals.complete();
         }
     }
 
@@ -250,9 +251,9 @@ public final class ConstructedObjects {
             if (isOtherClass) {
                 skip(name);
             }
-        } else if (fixed.reachesMutable(slots.number(slot))) {
+        } else if (fixedParts.reachesMutable(slots.number(slot))) {
             if (isAlike(current, type)) {
-                fixed.refill(slot, existing);
+                fixedParts.refill(slot, existing);
             } else {
                 skip(name);
             }
@@ -269,8 +270,8 @@ public final class ConstructedObjects {
     /** A list of {@code Arrays.asList} cannot be cleared and filled, but its elements can be overwritten later. */
     private void pairFixedSizeList(int slot, Object existing) {
         slots.objects[slot] = existing;
-        if (recovered != null) {
-            recovered.filled(existing);
+        if (recoveredFinals != null) {
+            recoveredFinals.filled(existing);
         }
         afterFinals.add(() -> replaceElements(slot, existing));
     }
@@ -300,7 +301,7 @@ public final class ConstructedObjects {
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     public List<String> differing() {
-        List<String> ofObjects = assigned.differing();
+        List<String> ofObjects = assignedFinals.differing();
         return ofObjects.isEmpty()
                 ? differing
                 : Stream.concat(differing.stream(), ofObjects.stream()).toList();
@@ -325,6 +326,6 @@ public final class ConstructedObjects {
 
     /** Returns the final fields, as {@code Class.field}, whose constructed mutable object has been discarded. */
     public List<String> discarded() {
-        return recovered == null ? List.of() : recovered.discarded();
+        return recoveredFinals == null ? List.of() : recoveredFinals.discarded();
     }
 }

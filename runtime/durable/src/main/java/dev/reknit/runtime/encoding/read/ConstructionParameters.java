@@ -58,21 +58,23 @@ final class ConstructionParameters {
      */
     private boolean fieldsMayMatch(int slot, Object existing, Serializer current) {
         boolean isCollection = current.descriptor().contents() != Contents.NONE;
-        Fields fields = new Fields();
+        Fields live = new Fields();
         if (isCollection) {
-            current.writeFields(existing, /* size= */ 0, fields);
+            current.writeFields(existing, /* size= */ 0, live);
         } else {
-            current.write(existing, fields);
+            current.write(existing, live);
         }
         // The record has all fields in order. Of the live object, the references and the primitives are kept apart.
-        Iterator<@Nullable Object> liveReferences = fields.values.iterator();
-        ByteInput livePrimitives = new ByteInput(fields.bytes(), 0, fields.length());
+        Iterator<@Nullable Object> liveReferences = live.values.iterator();
+        ByteInput livePrimitives = new ByteInput(live.bytes(), 0, live.length());
         ByteInput savedBytes = stored.input(slot);
         savedBytes.at = stored.slots().starts[slot];
         for (Shape.Field each : current.descriptor().fields()) {
             boolean isSame = each.letter() == 'L'
-                    ? liveReferences.hasNext() && mayMatch(liveReferences.next(), next('L', savedBytes))
-                    : Arrays.equals(bytes(next(each.letter(), livePrimitives)), bytes(next(each.letter(), savedBytes)));
+                    ? liveReferences.hasNext() && mayMatch(liveReferences.next(), takeValue('L', savedBytes))
+                    : Arrays.equals(
+                            bytes(takeValue(each.letter(), livePrimitives)),
+                            bytes(takeValue(each.letter(), savedBytes)));
             if (!isSame && !(isCollection && each.name().equals("size"))) {
                 return false;
             }
@@ -122,7 +124,7 @@ final class ConstructionParameters {
     }
 
     /** Advances over a value, and returns an input that has only that value. */
-    private ByteInput next(char letter, ByteInput in) {
+    private ByteInput takeValue(char letter, ByteInput in) {
         int start = in.at;
         stored.scan().skip(letter, in, /* numbers= */ null);
         return new ByteInput(in.bytes, start, in.at);

@@ -170,9 +170,9 @@ final class ConvertedCollections {
     /**
      * Creates a list that mirrors a saved set, and is copied again whenever the set receives contents.
      *
-     * @param contents the slot of the set itself, or of the map that backs it
+     * @param contentsSlot the slot of the set itself, or of the map that backs it
      */
-    private List<?> convertToList(long number, int contents, String field) {
+    private List<?> convertToList(long number, int contentsSlot, String field) {
         Collection<?> saved;
         isCreatingSet = true;
         try {
@@ -180,23 +180,23 @@ final class ConvertedCollections {
         } finally {
             isCreatingSet = false;
         }
-        List<Object> list = isConcurrent(loader.serializer(stored.typeOf(contents)))
+        List<Object> list = isConcurrent(loader.serializer(stored.typeOf(contentsSlot)))
                 ? new TrackedCopyOnWriteArrayList<>()
                 : new TrackedArrayList<>();
-        bySlot.put(contents, new Converted(field, list, () -> {
+        bySlot.put(contentsSlot, new Converted(field, list, () -> {
             list.clear();
             list.addAll(saved);
         }));
-        filled(contents);
+        filled(contentsSlot);
         return list;
     }
 
     /** Converts the collection behind a view, and wraps it again. A set that is backed by a map becomes a list. */
     private @Nullable Collection<?> convertView(long number, long backing, String field, boolean toSet) {
         int slot = stored.slot(number);
-        int contents = stored.slot(backing);
-        if (stored.typeOf(contents).descriptor.contents() == Contents.ENTRIES) {
-            return stored.slots().objects[contents] == null ? convertToList(number, contents, field) : null;
+        int contentsSlot = stored.slot(backing);
+        if (stored.typeOf(contentsSlot).descriptor.contents() == Contents.ENTRIES) {
+            return stored.slots().objects[contentsSlot] == null ? convertToList(number, contentsSlot, field) : null;
         }
         Collection<?> value = convert(backing, field, toSet);
         boolean isSynchronized = stored.typeOf(slot).descriptor.name().startsWith("java.util.Collections.synchronized");

@@ -126,11 +126,11 @@ final class DeferredContents {
     /**
      * Adds contents until they end, or the serializer has to wait for a key.
      *
-     * @param first the index of the piece to begin with, or {@link #OWN_RECORD}
+     * @param firstPiece the index of the piece to begin with, or {@link #OWN_RECORD}
      * @param at the offset in that piece
      * @param count the number of elements that were already added
      */
-    void fillFrom(int slot, int first, int at, int count) {
+    void fillFrom(int slot, int firstPiece, int at, int count) {
         Slots slots = stored.slots();
         StateReader reader = loader.reader;
         Object made = Objects.requireNonNull(slots.objects[slot]);
@@ -141,11 +141,12 @@ final class DeferredContents {
         // The contents of a removed field's collection may have unknown classes.
         loader.setLenient(loader.isLenient(slot));
         StateReader.Place place = reader.leave(); // The reader returns to this position after each piece.
-        for (int i = first; i < pieces.size(); i++) {
+        for (int i = firstPiece; i < pieces.size(); i++) {
             Piece piece = i == OWN_RECORD
                     ? new Piece(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot])
                     : pieces.get(i);
-            reader.enter(stored.part(piece.part()), i == first ? at : piece.from(), piece.to(), /* slotOfObject= */ -1);
+            reader.enter(
+                    stored.part(piece.part()), i == firstPiece ? at : piece.from(), piece.to(), /* slotOfObject= */ -1);
             reader.begin(StoredClass.NONE); // Contents have no fields.
             if (piece.kind() == DescriptorTable.MORE) {
                 added = addElements(slot, made, serializer, added);
@@ -299,11 +300,11 @@ final class DeferredContents {
     /**
      * Like {@link #fillFrom}, but returns false if a {@code hashCode} or comparator throws: it may need later objects.
      */
-    private boolean tryToFillFrom(int slot, int first, int at, int count) {
+    private boolean tryToFillFrom(int slot, int firstPiece, int at, int count) {
         StateReader.Place place = loader.reader.leave();
         int depth = loader.depth();
         try {
-            fillFrom(slot, first, at, count);
+            fillFrom(slot, firstPiece, at, count);
             return true;
         } catch (RuntimeException thrown) {
             // Another depth means that the creation of an object has failed, which cannot be attempted again.
@@ -332,7 +333,7 @@ final class DeferredContents {
         int[] all = filledLate.stream().toArray();
         // Any table may have used a cached hash code that is now cleared.
         boolean hadCachedHashes = clearCachedHashes(constructed);
-        int[] suspects = hadCachedHashes ? all : defective(all);
+        int[] suspects = hadCachedHashes ? all : defectiveAmong(all);
         int[] defective = refillWhileImproving(suspects, all);
         for (int each : all) {
             // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
@@ -359,7 +360,7 @@ final class DeferredContents {
         for (int pass = 0; pass < MAX_PASSES && defective.length > 0; pass++) {
             int before = defective.length;
             Arrays.stream(defective).forEach(each -> refill(each, /* isLast= */ false));
-            defective = defective(all);
+            defective = defectiveAmong(all);
             // The first pass need not reduce the count: a second one follows if any collection is still defective.
             if (pass > 0 && defective.length >= before) {
                 break;
@@ -384,7 +385,7 @@ final class DeferredContents {
         return any;
     }
 
-    private int[] defective(int[] slots) {
+    private int[] defectiveAmong(int[] slots) {
         return Arrays.stream(slots)
                 .filter(each -> lacking.get(each) || !findsItsKeys(each))
                 .toArray();
@@ -404,7 +405,7 @@ final class DeferredContents {
      */
     private void refill(int slot, boolean isLast) {
         lacking.clear(slot);
-        int at = empty(slot);
+        int at = clearContents(slot);
         boolean before = setFilling(true);
         if (isLast) {
             fillFrom(slot, OWN_RECORD, at, /* count= */ 0);
@@ -417,7 +418,7 @@ final class DeferredContents {
     }
 
     /** Clears an object, and returns the offset at which its stored contents begin. */
-    private int empty(int slot) {
+    private int clearContents(int slot) {
         Object made = Objects.requireNonNull(stored.slots().objects[slot]);
         loader.serializerFor(slot, made).clear(made);
         ByteInput in = stored.atFields(slot);

@@ -125,7 +125,7 @@ final class FixedParts {
     private boolean hasSameValuesBetweenParts(ByteInput in, List<@Nullable Object> constructed) {
         stored.scan().skip('L', in, /* numbers= */ null);
         for (int i = 1; i < constructed.size(); i++) {
-            if (in.atEnd() || !matches(in, constructed.get(i))) {
+            if (in.atEnd() || !readAndMatch(in, constructed.get(i))) {
                 return false;
             }
         }
@@ -133,7 +133,7 @@ final class FixedParts {
     }
 
     /** Reads a saved value, and returns whether it fits a constructed one. Inline values must be equal. */
-    private boolean matches(ByteInput in, @Nullable Object value) {
+    private boolean readAndMatch(ByteInput in, @Nullable Object value) {
         boolean isSavedInline = !in.isAtObject() && in.bytes[in.at] != Tag.NULL;
         if (isSavedInline && Serializers.isInline(value)) {
             return loader.value(in).equals(value);
@@ -200,11 +200,11 @@ final class FixedParts {
      * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
      * classes and the values of their final fields, such as a name.
      */
-    private List<Object> matchingElements(long saved, List<Object> elements) {
+    private List<Object> matchingElements(long number, List<Object> elements) {
         if (elements.size() > MAX_OF_SET) {
             return List.of();
         }
-        int slot = stored.slot(saved);
+        int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
         ByteInput in = stored.atFields(slot);
         String name = type.descriptor.name();
@@ -248,11 +248,11 @@ final class FixedParts {
         pair(saved, List.of(), holder);
     }
 
-    private StateReadException ambiguous(Object holder, long saved) {
+    private StateReadException ambiguous(Object holder, long number) {
         return new StateReadException("A final field leads to a "
                 + Serializers.of(holder).descriptor().name()
                 + ", which cannot be filled, and it is ambiguous which of its elements is the "
-                + stored.typeOf(stored.slot(saved)).descriptor.name()
+                + stored.typeOf(stored.slot(number)).descriptor.name()
                 + " of the saved state. Make the field not final" + FinalFields.OR_RECOVER);
     }
 

@@ -70,7 +70,7 @@ public final class GraphPatch {
 
     /** Returns whether the classes of the graph allow patches. */
     public boolean isPossible() {
-        var unused = classes.all(); // Examines the classes that were added since the last call.
+        classes.examineNew();
         return classes.allowPatches();
     }
 

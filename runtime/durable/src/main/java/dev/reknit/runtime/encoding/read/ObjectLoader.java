@@ -92,7 +92,7 @@ public final class ObjectLoader implements ReadContext {
     private final BitSet lenientSlots = new BitSet();
 
     /** The slots that are preserved as stored bytes, although their class is known. */
-    private final BitSet opaque = new BitSet(0);
+    private final BitSet opaqueSlots = new BitSet(0);
 
     // ---- the classes that do parts of the work; their constructors read the fields above them
 
@@ -280,7 +280,7 @@ public final class ObjectLoader implements ReadContext {
         durableSlots.clear();
         restored.clear();
         lenientSlots.clear();
-        opaque.clear();
+        opaqueSlots.clear();
         unknown.clear();
         conversions = null;
         hasSkippedField = false;
@@ -349,7 +349,7 @@ public final class ObjectLoader implements ReadContext {
     /** Creates an object from its final fields, unless a live one takes its slot. Queues the loading of the rest. */
     private Object make(int slot) {
         if (lenient && unknown.contains(slot)) {
-            opaque.set(slot);
+            opaqueSlots.set(slot);
         }
         StoredClass type = typeOf(slot);
         if (begun.get(slot)) {
@@ -368,7 +368,7 @@ public final class ObjectLoader implements ReadContext {
                 && types.owners() != StateOwners.NONE) {
             return findOwner(slot, type, serializer.type());
         }
-        Object live = reuse == null || opaque.get(slot) ? null : reuse.take(slot);
+        Object live = reuse == null || opaqueSlots.get(slot) ? null : reuse.take(slot);
         if (live != null) {
             return live;
         }
@@ -517,7 +517,8 @@ public final class ObjectLoader implements ReadContext {
 
     /** Loads the non-final fields and the contents of an object. */
     void load(int slot) {
-        if (reuse != null && reuse.load(slot, avoidsEager(), lenientSlots.get(slot))) {
+        boolean isLeftToReuse = reuse != null && reuse.load(slot, avoidsEager(), lenientSlots.get(slot));
+        if (isLeftToReuse) {
             return;
         }
         StoredClass type = typeOf(slot);
@@ -654,8 +655,8 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns the serializer for an object. A library object is read as it was stored, not as it is saved now. */
     Serializer serializerFor(int slot, Object made) {
-        if (made instanceof UnknownObject unknown) {
-            return unknown.serializer;
+        if (made instanceof UnknownObject preserved) {
+            return preserved.serializer;
         }
         Serializer current = GeneratedSubclassSerializer.ofExisting(made);
         boolean hasLibraryFormat = current instanceof FormSerializer
@@ -671,7 +672,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     private StoredClass typeOf(int slot) {
-        return opaque.get(slot) ? ResolvedClass.of(stored.typeOf(slot)).opaque() : stored.typeOf(slot);
+        return opaqueSlots.get(slot) ? ResolvedClass.of(stored.typeOf(slot)).opaque() : stored.typeOf(slot);
     }
 
     @Override

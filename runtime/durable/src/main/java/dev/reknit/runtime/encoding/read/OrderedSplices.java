@@ -33,10 +33,11 @@ final class OrderedSplices implements PieceTable.Observer {
     /** The size of the collection after the splices so far. */
     private int size;
     /** Whether all splices so far can be applied to the live collection, without refilling it. */
-    private boolean isDirect = true;
+    private boolean areAllDirect = true;
 
-    /** The replacement of a range of elements. With {@code keepsKeys}, only the values of a map are replaced. */
-    private record Splice(ByteInput removed, int removedCount, ByteInput added, boolean isAtEnd, boolean keepsKeys) {}
+    /** The replacement of a range of elements. A map with {@code replacesValuesOnly} keeps its keys. */
+    private record Splice(
+            ByteInput removed, int removedCount, ByteInput added, boolean isAtEnd, boolean replacesValuesOnly) {}
 
     private OrderedSplices(Object collection, Scan scan, int size) {
         this.collection = collection;
@@ -58,20 +59,25 @@ final class OrderedSplices implements PieceTable.Observer {
 
     @Override
     public void splice(int index, ByteInput removed, ByteInput added) {
-        List<ByteBuffer> before = keys(removed);
-        List<ByteBuffer> after = keys(added);
+        List<ByteBuffer> before = readAndCheckKeys(removed);
+        List<ByteBuffer> after = readAndCheckKeys(added);
         boolean isAtEnd = index + before.size() == size;
         boolean keepsKeys = isMap && before.equals(after);
-        isDirect &= isAtEnd || (collection instanceof Deque ? index == 0 : after.isEmpty() || keepsKeys);
-        splices.add(new Splice(removed, before.size(), added, isAtEnd, keepsKeys && !isAtEnd));
+        areAllDirect &= isAtEnd || (collection instanceof Deque ? index == 0 : after.isEmpty() || keepsKeys);
+        // At the end, the entries can be removed and appended again, which is correct in an access-ordered map too.
+        boolean replacesValuesOnly = keepsKeys && !isAtEnd;
+        splices.add(new Splice(removed, before.size(), added, isAtEnd, replacesValuesOnly));
         size += after.size() - before.size();
     }
 
-    /** Returns the encoded keys or elements. Clears {@link #isDirect} if a hashed key is not an inline value. */
-    private List<ByteBuffer> keys(ByteInput elements) {
+    /**
+     * Returns the encoded keys or elements. Clears {@link #areAllDirect} if a hashed key is a numbered object, whose
+     * hash code may have changed together with the collection.
+     */
+    private List<ByteBuffer> readAndCheckKeys(ByteInput elements) {
         List<ByteBuffer> keys = new ArrayList<>();
         for (ByteInput in = new ByteInput(elements.bytes, elements.at, elements.end); !in.atEnd(); ) {
-            isDirect &= collection instanceof Deque || in.bytes[in.at] != Tag.OBJECT;
+            areAllDirect &= collection instanceof Deque || in.bytes[in.at] != Tag.OBJECT;
             keys.add(scan.reference(in));
             if (isMap) {
                 scan.skip('L', in, /* numbers= */ null);
@@ -86,12 +92,12 @@ final class OrderedSplices implements PieceTable.Observer {
      * @param edited the encoded collection after the splices
      */
     boolean isDirect(PieceTable edited) {
-        if (isMap && splices.stream().anyMatch(Splice::keepsKeys)) {
+        if (isMap && splices.stream().anyMatch(Splice::replacesValuesOnly)) {
             ByteInput fields = edited.fields();
             int unused = fields.signedInt(); // Skips the size. The next field says whether the map is access-ordered.
-            return isDirect && !fields.bool(); // In an access-ordered map, replacing a value would move its key.
+            return areAllDirect && !fields.bool(); // In an access-ordered map, replacing a value would move its key.
         }
-        return isDirect;
+        return areAllDirect;
     }
 
     @SuppressWarnings("unchecked") // The elements are those that the collection has in the other process.
@@ -103,14 +109,15 @@ final class OrderedSplices implements PieceTable.Observer {
                 continue;
             }
             Collection<?> keys = collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection;
-            if (!each.keepsKeys) {
-                read(each.removed, reader, isMap).forEach(key -> keys.remove(PatchEntries.checkedKey(collection, key)));
+            if (!each.replacesValuesOnly) {
+                read(each.removed, reader, /* skipsValues= */ isMap)
+                        .forEach(key -> keys.remove(PatchEntries.checkedKey(collection, key)));
             }
-            for (int i = 0; i < added.size(); i++) {
+            // The keys and values of a map alternate.
+            for (int i = 0; i < added.size(); i += isMap ? 2 : 1) {
                 Object key = PatchEntries.checkedKey(collection, added.get(i));
                 if (collection instanceof Map<?, ?> map) {
-                    // Keys and values alternate.
-                    ((Map<@Nullable Object, @Nullable Object>) map).put(key, added.get(++i));
+                    ((Map<@Nullable Object, @Nullable Object>) map).put(key, added.get(i + 1));
                 } else {
                     ((Collection<@Nullable Object>) collection).add(key);
                 }

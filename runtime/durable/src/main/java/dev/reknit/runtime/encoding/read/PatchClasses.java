@@ -24,7 +24,10 @@ import java.util.Set;
 /**
  * Decides whether the classes of a live graph allow a {@link GraphPatch}. They do not if an object may hold data that
  * is derived from other objects, which a patch would leave out of date. Such data comes from unsaved fields, an
- * {@code AfterRecovery} method, or the code of a library or codec. Guarded by the graph's lock.
+ * {@code AfterRecovery} method, or the code of a library or codec.
+ *
+ * <p>Each class is examined once. The same pass collects {@link #withFields()} and {@link #declarations()}. Guarded by
+ * the graph's lock.
  */
 final class PatchClasses {
     private final ClassTable table;
@@ -42,11 +45,16 @@ final class PatchClasses {
         this.independent = independent;
     }
 
-    /** Returns the classes in the order of their numbers. First examines new ones, which updates the other results. */
-    List<StoredClass> all() {
+    /** Examines the classes that the table has gained since the last call. */
+    void examineNew() {
         while (all.size() < table.size()) {
             add(new StoredClass(table.descriptor(DescriptorTable.FIRST + all.size())));
         }
+    }
+
+    /** Returns the classes in the order of their numbers. */
+    List<StoredClass> all() {
+        examineNew();
         return all;
     }
 
@@ -64,17 +72,18 @@ final class PatchClasses {
 
     /** Returns the classes that are saved field by field. */
     List<Class<?>> withFields() {
-        List<StoredClass> unused = all();
+        examineNew();
         return withFields;
     }
 
+    /** Returns whether the classes that have been examined so far allow patches. */
     boolean allowPatches() {
         return allowPatches;
     }
 
     /** Returns a hash of the names and generic types of all saved fields. */
     int declarations() {
-        List<StoredClass> unused = all();
+        examineNew();
         return declarations;
     }
 
@@ -93,6 +102,7 @@ final class PatchClasses {
                         || serializer instanceof FieldsSerializer
                         || serializer instanceof LegacySerializer
                         || serializer instanceof UnknownSerializer);
+        // Of a constant or another durable object, only a name is stored, and no fields.
         if (stored.descriptor.kind() != Kind.NAMED && Settling.hasSavedFields(serializer.type())) {
             withFields.add(serializer.type());
             addFields(serializer);
@@ -112,7 +122,7 @@ final class PatchClasses {
                             (field.getName() + ' ' + field.getGenericType().getTypeName()).hashCode();
                 } else if (!Modifier.isStatic(field.getModifiers())
                         && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)) {
-                    allowPatches &= mayHaveUnsaved;
+                    allowPatches &= mayHaveUnsaved; // An unsaved instance field that the weaver has not added.
                 }
             }
         }

@@ -104,7 +104,8 @@ public final class ReadDifferences {
         if (!isConstructed && !loader.isFromRecord(slot)) {
             return;
         }
-        if (isConstructed || isRecovery || examined.add(stored.typeOf(slot))) {
+        boolean isRepeat = !isConstructed && !isRecovery && !examined.add(stored.typeOf(slot));
+        if (!isRepeat) {
             boolean unsetFinalFails = isRecovery || loader.types().initializesAddedFields();
             FieldDifferences.ofObject(stored.typeOf(slot), loader.types(), made, isConstructed, unsetFinalFails, to);
         }

@@ -219,7 +219,8 @@ public final class ReadRehearsal {
         substituteCollection(number);
         List<Long> parts = new ArrayList<>();
         // If the class of an immutable holder is gone, the field stays unset, and only the remaining parts are read.
-        if (keepsConstructed && !prepareFilledParts(number, parts)) {
+        boolean isHolderGone = keepsConstructed && !prepareFilledParts(number, parts);
+        if (isHolderGone) {
             parts.forEach(loader::object);
             return;
         }
@@ -270,11 +271,11 @@ public final class ReadRehearsal {
         }
         List<Long> held = new ArrayList<>();
         stored.scan().neededToCreate(type, stored.input(slot), held::add);
-        boolean all = true;
+        boolean areAllKnown = true;
         for (long each : held) {
-            all &= prepareFilledParts(each, parts);
+            areAllKnown &= prepareFilledParts(each, parts);
         }
-        return all;
+        return areAllKnown;
     }
 
     /**

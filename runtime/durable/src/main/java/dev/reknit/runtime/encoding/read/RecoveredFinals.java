@@ -117,7 +117,8 @@ final class RecoveredFinals {
         }
         in.at = start;
         // Tag.OBJECT precedes the number of an object; other values are inline.
-        if (isReference && in.one() == Tag.OBJECT) {
+        boolean isNumbered = isReference && in.one() == Tag.OBJECT;
+        if (isNumbered) {
             long number = in.number();
             assignedSlots.set(stored.slot(number));
             Assignment assignment = new Assignment(field, holder, number);
@@ -211,13 +212,13 @@ final class RecoveredFinals {
         }
 
         @Override
-        public void paired(long saved, Object existing) {
-            int slot = stored.slot(saved);
+        public void paired(long savedNumber, Object existing) {
+            int slot = stored.slot(savedNumber);
             if (SaveableSerializer.isInjected(existing)) {
                 return;
             }
             if (canFill(slot, existing)) {
-                loader.refill(saved, existing);
+                loader.refill(savedNumber, existing);
                 hasFilledParts = true;
             } else if (!fillBehindViews(slot, existing)) {
                 fillParts(slot, existing, this);
@@ -331,10 +332,10 @@ final class RecoveredFinals {
     }
 
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */
-    private boolean canFillBehind(int view, @Nullable Object shown) {
-        List<Long> saved = new ArrayList<>(1);
-        stored.scan().neededToCreate(stored.typeOf(view), stored.atFields(view), saved::add);
-        return saved.size() == 1 && canFill(stored.slot(saved.get(0)), shown);
+    private boolean canFillBehind(int viewSlot, @Nullable Object shown) {
+        List<Long> behind = new ArrayList<>(1);
+        stored.scan().neededToCreate(stored.typeOf(viewSlot), stored.atFields(viewSlot), behind::add);
+        return behind.size() == 1 && canFill(stored.slot(behind.get(0)), shown);
     }
 
     // ---- step 3: pairing the objects behind views and within fixed objects
@@ -348,13 +349,13 @@ final class RecoveredFinals {
 
     /** Fills a collection around which the code has added, removed or exchanged a view. Returns false if it cannot. */
     private boolean fillBehindViews(int slot, Object existing) {
-        int saved = collections.backing(slot);
+        int backingSlot = collections.backing(slot);
         Object backing = ConstructedCollections.backing(existing);
-        boolean hasNoViews = saved == slot && backing == existing;
-        if (hasNoViews || !canFill(saved, backing)) {
+        boolean hasNoViews = backingSlot == slot && backing == existing;
+        if (hasNoViews || !canFill(backingSlot, backing)) {
             return false;
         }
-        loader.refill(stored.slots().number(saved), backing);
+        loader.refill(stored.slots().number(backingSlot), backing);
         loader.noteDiffersFromStored(); // No checkpoint has the constructed view.
         return true;
     }
@@ -363,8 +364,8 @@ final class RecoveredFinals {
      * Fills the mutable objects within a fixed value, such as a record or immutable collection, so that its replacement
      * holds the same objects. That is possible only while the replacement is not created.
      */
-    private void fillParts(int saved, Object constructed, Assignment assignment) {
-        int slot = collections.backing(saved);
+    private void fillParts(int savedSlot, Object constructed, Assignment assignment) {
+        int slot = collections.backing(savedSlot);
         Object existing = ConstructedCollections.backing(constructed);
         StoredClass type = stored.typeOf(slot);
         boolean isFixedValue = type.descriptor.isFixed() && type.descriptor.kind() != Kind.OBJECT;
@@ -390,7 +391,8 @@ final class RecoveredFinals {
      */
     private void replace(Field field, Object holder, @Nullable Object recovered) {
         Object constructed = Instances.get(field, holder);
-        if (constructed == recovered || collections.copyLater(recovered, constructed)) {
+        boolean keepsConstructed = constructed == recovered || collections.copyLater(recovered, constructed);
+        if (keepsConstructed) {
             return;
         }
         if (constructed != null && !field.getType().isPrimitive()) {

@@ -31,8 +31,10 @@ import java.util.function.BiPredicate;
  * kept as {@link UnknownObject}s. Not thread-safe.
  *
  * <p>The answer is computed on demand, for an object and all that it leads to, and is remembered by <i>slot</i>, the
- * object's index in the stored graph. The {@code isUnknown} methods examine only one object with its inline values, and
- * collect the slots that it refers to in {@code targets}.
+ * object's index in the stored graph.
+ *
+ * <p>The {@code scan} methods read only one object with its inline values, and collect the slots that it refers to in
+ * {@code targets}. They stop and return true at the first unknown class or constant.
  */
 final class UnknownParts {
     private final StoredGraph stored;
@@ -66,7 +68,7 @@ final class UnknownParts {
     /** Returns whether an inline value cannot be created. The input is positioned after the value's class number. */
     boolean containsValue(StoredClass type, ByteInput at) {
         List<Integer> targets = new ArrayList<>();
-        return isUnknown(type, new ByteInput(at.bytes, at.at, at.end), targets)
+        return scanFields(type, new ByteInput(at.bytes, at.at, at.end), targets)
                 || targets.stream().anyMatch(this::contains);
     }
 
@@ -76,50 +78,51 @@ final class UnknownParts {
      */
     private void decide(int start) {
         Map<Integer, List<Integer>> holders = new HashMap<>();
-        Deque<Integer> found = new ArrayDeque<>();
+        Deque<Integer> toMarkUnknown = new ArrayDeque<>();
         Deque<Integer> toVisit = new ArrayDeque<>(List.of(start));
         decided.set(start);
         for (Integer slot = toVisit.poll(); slot != null; slot = toVisit.poll()) {
             List<Integer> targets = new ArrayList<>();
-            if (isUnknown(slot, targets)) {
-                found.add(slot);
+            boolean isUnknown = scanObject(slot, targets);
+            if (isUnknown) {
+                toMarkUnknown.add(slot);
             }
             for (int each : targets) {
                 holders.computeIfAbsent(each, any -> new ArrayList<>()).add(slot);
                 if (unknown.get(each)) {
-                    found.add(slot);
+                    toMarkUnknown.add(slot);
                 } else if (!decided.get(each)) {
                     decided.set(each);
                     toVisit.add(each);
                 }
             }
         }
-        for (Integer slot = found.poll(); slot != null; slot = found.poll()) {
+        for (Integer slot = toMarkUnknown.poll(); slot != null; slot = toMarkUnknown.poll()) {
             if (!unknown.get(slot)) {
                 unknown.set(slot);
-                found.addAll(holders.getOrDefault(slot, List.of()));
+                toMarkUnknown.addAll(holders.getOrDefault(slot, List.of()));
             }
         }
     }
 
-    /** Examines one object and its inline values. Adds the slots of its references to {@code targets}. */
-    private boolean isUnknown(int slot, List<Integer> targets) {
+    /** Scans the fields and contents in a slot, unless its object exists already. */
+    private boolean scanObject(int slot, List<Integer> targets) {
         Object made = stored.slots().objects[slot];
         if (made != null) {
             return made instanceof UnknownObject;
         }
         StoredClass type = stored.typeOf(slot);
         ByteInput in = stored.input(slot);
-        return isUnknown(type, in, targets) || hasUnknownContents(slot, type.descriptor.contents(), in, targets);
+        return scanFields(type, in, targets) || scanContents(slot, type.descriptor.contents(), in, targets);
     }
 
-    /** Examines the elements or entries that remain in an object's record, and those in its further pieces. */
-    private boolean hasUnknownContents(int slot, Contents contents, ByteInput in, List<Integer> targets) {
+    /** Scans the elements or entries that remain in an object's record, and those in its further pieces. */
+    private boolean scanContents(int slot, Contents contents, ByteInput in, List<Integer> targets) {
         if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
             return false;
         }
         while (!in.atEnd()) {
-            if (isUnknownReference(in, targets)) {
+            if (scanReference(in, targets)) {
                 return true;
             }
         }
@@ -129,7 +132,7 @@ final class UnknownParts {
                 // A change by key begins with a flag: true for a put, false for a removal.
                 boolean isPut = each.kind() == DescriptorTable.CHANGES && more.bool();
                 boolean hasValue = isPut && contents == Contents.ENTRIES;
-                if (isUnknownReference(more, targets) || (hasValue && isUnknownReference(more, targets))) {
+                if (scanReference(more, targets) || (hasValue && scanReference(more, targets))) {
                     return true;
                 }
             }
@@ -138,16 +141,17 @@ final class UnknownParts {
     }
 
     /**
-     * Returns whether an object or value cannot be created, by reading its fields. Removed fields are ignored, since
-     * their values are preserved separately.
+     * Scans the class and the fields of an object or value. Removed fields are ignored, since their values are
+     * preserved separately.
      */
-    private boolean isUnknown(StoredClass type, ByteInput in, List<Integer> targets) {
+    private boolean scanFields(StoredClass type, ByteInput in, List<Integer> targets) {
         Serializer serializer = ResolvedClass.of(type).serializer(types);
         if (serializer instanceof UnknownSerializer) {
             return true;
         }
         if (serializer instanceof EnumSerializer constants) {
             int index = in.count();
+            // An index beyond the stored constants is damage, which the reader reports.
             return index < type.descriptor.constants().size()
                     && constants.find(type.descriptor.constants().get(index)) == null;
         }
@@ -167,23 +171,20 @@ final class UnknownParts {
             boolean isRemoved = mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0;
             if (letter != 'L' || isRemoved) {
                 stored.scan().skip(letter, in, /* numbers= */ null);
-            } else if (isUnknownReference(in, targets)) {
+            } else if (scanReference(in, targets)) {
                 return true;
             }
         }
         return false;
     }
 
-    /**
-     * Advances over one reference, and returns whether it is an unknown inline value. The slot of an object is only
-     * added to {@code targets}, to be examined later.
-     */
-    private boolean isUnknownReference(ByteInput in, List<Integer> targets) {
+    /** Scans one reference. The slot of an object is only added to {@code targets}, to be examined later. */
+    private boolean scanReference(ByteInput in, List<Integer> targets) {
         if (in.atEnd() || in.bytes[in.at] != Tag.VALUE) {
             stored.scan().skip('L', in, number -> targets.add(stored.slot(number)));
             return false;
         }
         in.at++; // Skips the tag.
-        return isUnknown(stored.stored(in.count()), in, targets);
+        return scanFields(stored.stored(in.count()), in, targets);
     }
 }

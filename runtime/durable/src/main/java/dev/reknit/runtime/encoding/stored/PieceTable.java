@@ -62,7 +62,7 @@ public final class PieceTable {
 
     /** Returns the length of the body in bytes. */
     public long length() {
-        return editBytes == 0 ? body.length : fields.length + length(root);
+        return isBodyCurrent() ? body.length : fields.length + length(root);
     }
 
     /**
@@ -71,18 +71,19 @@ public final class PieceTable {
      * @throws StateReadException if the edit does not match the body; the table is then unusable
      */
     public void apply(byte[] edit, @Nullable Observer observer) {
-        ElementBlock all = indexedBody();
+        ElementBlock bodyElements = indexedBody();
         ByteInput in = new ByteInput(edit, 0, edit.length);
         scan.fields(type, in, /* numbers= */ null);
         fields = Arrays.copyOf(edit, in.at);
         int size = in.count();
-        if (!Arrays.equals(fields, 0, fields.length, body, 0, all.offset(0))) {
-            editBytes++; // The fields have changed, so the body is out of date even without a splice.
+        boolean hasOtherFields = !Arrays.equals(fields, 0, fields.length, body, 0, bodyElements.offset(0));
+        if (hasOtherFields) {
+            editBytes++; // Marks the body as out of date, even if no splice follows.
         }
         while (!in.atEnd()) {
-            splice(in, all, observer);
+            splice(in, bodyElements, observer);
         }
-        if (editBytes > 0) {
+        if (!isBodyCurrent()) {
             editBytes += edit.length;
         }
         if (size != size(root)) {
@@ -93,28 +94,34 @@ public final class PieceTable {
         }
     }
 
-    private void splice(ByteInput in, ElementBlock all, @Nullable Observer observer) {
+    /** Reads and applies one splice. */
+    private void splice(ByteInput in, ElementBlock bodyElements, @Nullable Observer observer) {
         int index = in.count();
         int removed = in.count();
         if (removed > size(root) - index) {
             throw in.damaged("a splice of " + removed + " elements at index " + index + " of " + size(root));
         }
-        int from = in.skipBlock();
+        int from = in.skipBlock(); // The added elements are between this offset and in.at.
         if (observer != null) {
             ByteArrayOutputStream old = new ByteArrayOutputStream();
             copy(root, index, index + removed, old::write);
             observer.splice(
                     index, new ByteInput(old.toByteArray(), 0, old.size()), new ByteInput(in.bytes, from, in.at));
         }
-        // Primitives that replace equally many others are overwritten in place.
-        if (editBytes == 0 && all.width > 0 && in.at - from == removed * all.width) {
-            System.arraycopy(in.bytes, from, body, all.offset(index), in.at - from);
+        int addedBytes = in.at - from;
+        // Primitives, which have a fixed width, are overwritten in place if they replace equally many others.
+        if (isBodyCurrent() && bodyElements.width > 0 && addedBytes == removed * bodyElements.width) {
+            System.arraycopy(in.bytes, from, body, bodyElements.offset(index), addedBytes);
             return;
         }
         editBytes += SPLICE_BYTES;
         ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
         Halves halves = split(root, index);
         root = join(join(halves.left, leaf(added, 0, added.count)), split(halves.right, removed).right);
+    }
+
+    private boolean isBodyCurrent() {
+        return editBytes == 0;
     }
 
     /** Returns the fields of the collection, as the last edit has set them. */
@@ -124,7 +131,7 @@ public final class PieceTable {
 
     /** Returns the whole body. */
     public byte[] body() {
-        if (editBytes > 0) {
+        if (!isBodyCurrent()) {
             compact();
         }
         return body;
@@ -132,38 +139,41 @@ public final class PieceTable {
 
     /** Returns all elements in one block, whose bytes are the whole body. */
     public ElementBlock flatten() {
-        if (editBytes > 0) {
+        if (!isBodyCurrent()) {
             compact();
         }
         return indexedBody();
     }
 
-    /** Returns the end offsets of the chunks in which the {@linkplain #flatten flat} body is stored; at least one. */
+    /**
+     * Returns the end offsets of the chunks in which the {@linkplain #flatten flat} body is stored; at least one. A
+     * chunk has whole elements, and about {@link RecordOutput#LONG} bytes.
+     */
     public List<Integer> cuts() {
-        ElementBlock all = flatten();
+        ElementBlock bodyElements = flatten();
         if (type.name().equals("java.util.BitSet")) {
-            return List.of(all.bytes.length); // A BitSet is read in one piece.
+            return List.of(bodyElements.bytes.length); // A BitSet is read in one piece.
         }
         List<Integer> ends = new ArrayList<>();
         int index = 0;
         do {
-            index = all.indexAfter(index, RecordOutput.LONG);
-            ends.add(all.offset(index));
-        } while (index < all.count);
+            index = bodyElements.indexAfter(index, RecordOutput.LONG);
+            ends.add(bodyElements.offset(index));
+        } while (index < bodyElements.count);
         return ends;
     }
 
     /** Returns the elements of {@link #body}. The first call indexes them, and starts the tree with one piece. */
     private ElementBlock indexedBody() {
-        ElementBlock all = block;
-        if (all == null) {
+        ElementBlock bodyElements = block;
+        if (bodyElements == null) {
             ByteInput in = new ByteInput(body, 0, body.length);
             scan.fields(type, in, /* numbers= */ null);
-            all = new ElementBlock(in, type.contents(), scan);
-            root = leaf(all, 0, all.count);
-            block = all;
+            bodyElements = new ElementBlock(in, type.contents(), scan);
+            root = leaf(bodyElements, 0, bodyElements.count);
+            block = bodyElements;
         }
-        return all;
+        return bodyElements;
     }
 
     /** Copies the fields and all pieces into a new body, and discards the tree. */

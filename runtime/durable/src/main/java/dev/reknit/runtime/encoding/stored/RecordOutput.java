@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Packs encoded objects into records and passes them to a sink, each preceded by the descriptors of its new classes.
- * Not thread-safe.
+ * Each object is an <i>entry</i>: the caller calls {@link #begin}, writes to {@link #writer}, and calls {@link #end}. A
+ * long object continues in further entries of the next records. Not thread-safe.
  */
 public final class RecordOutput {
     /** The length at which a record is ended at the next opportunity. */
@@ -24,7 +25,7 @@ public final class RecordOutput {
     private final DescriptorTable table;
     private final RecordSink sink;
     private final ByteOutput to;
-    private final ByteOutput classes = new ByteOutput();
+    private final ByteOutput descriptorBuffer = new ByteOutput();
     private int classesWritten;
 
     /** The number of the object that is being written. */
@@ -37,7 +38,7 @@ public final class RecordOutput {
     private int lengthAt;
 
     /** The number of bytes of the object's body that are in earlier records. */
-    private long cutBytes;
+    private long earlierBytes;
 
     /** The chunks of the current object's body that are in earlier records, if the body is being copied. */
     private final List<byte[]> copied = new ArrayList<>();
@@ -49,7 +50,7 @@ public final class RecordOutput {
         this.table = table;
         this.sink = sink;
         this.to = to;
-        to.cutAt(LONG, this::cut);
+        to.cutAt(LONG, this::continueInNextRecord); // The writer runs it between two elements, at that length.
     }
 
     /** Returns the writer for the contents of the records. */
@@ -73,7 +74,7 @@ public final class RecordOutput {
      */
     public void begin(long objectNumber, int type) {
         number = objectNumber;
-        cutBytes = 0;
+        earlierBytes = 0;
         continuationType = type == DescriptorTable.CHANGES ? type : DescriptorTable.MORE;
         to.references(0);
         lengthAt = to.putHead(objectNumber, type);
@@ -81,7 +82,7 @@ public final class RecordOutput {
 
     /** Returns the length of the current object's body, before {@link #end}. */
     public long bodyLength() {
-        return cutBytes + to.length() - lengthAt - 1;
+        return earlierBytes + to.length() - lengthAt - 1;
     }
 
     public void end() {
@@ -101,7 +102,8 @@ public final class RecordOutput {
 
     /** Returns the copy of the body, before {@link #end}; null if there is none, or it is below the given length. */
     public byte @Nullable [] takeCopy(int minBytes) {
-        if (!copied.isEmpty() || to.length() - lengthAt > minBytes) {
+        boolean mayReachMinimum = !copied.isEmpty() || to.length() - lengthAt > minBytes;
+        if (mayReachMinimum) {
             copyChunk();
         }
         copyLimit = -1;
@@ -115,6 +117,7 @@ public final class RecordOutput {
         return body.capacity() < minBytes ? null : body.array();
     }
 
+    /** Adds the body's bytes in the current record to the copy, or discards the copy if it exceeds its limit. */
     private void copyChunk() {
         copyLimit -= to.length() - lengthAt - 1;
         if (copyLimit < 0) {
@@ -127,25 +130,25 @@ public final class RecordOutput {
     /** Returns the bytes that an action writes between two objects, and leaves them out of the records. */
     public byte[] aside(Runnable action) {
         int from = to.length();
-        to.cutAt(Integer.MAX_VALUE, this::cut);
+        to.cutAt(Integer.MAX_VALUE, this::continueInNextRecord); // No record may end within these bytes.
         try {
             action.run();
             return Arrays.copyOfRange(to.bytes(), from, to.length());
         } finally {
             to.cutTo(from);
-            to.cutAt(LONG, this::cut);
+            to.cutAt(LONG, this::continueInNextRecord);
         }
     }
 
     /** Ends the record within an object, and continues that object in the next record. */
-    private void cut() {
+    private void continueInNextRecord() {
         copyChunk();
         long length = bodyLength();
-        int references = to.references();
+        int references = to.references(); // begin() resets this count, by which an error names its field.
         to.putLengthAt(lengthAt);
         flush();
         begin(number, continuationType);
-        cutBytes = length;
+        earlierBytes = length;
         to.references(references);
     }
 
@@ -153,10 +156,10 @@ public final class RecordOutput {
     public void flush() {
         int known = table.size();
         if (known > classesWritten) {
-            classes.cutTo(0);
-            table.write(classesWritten, classes);
+            descriptorBuffer.cutTo(0);
+            table.write(classesWritten, descriptorBuffer);
             classesWritten = known;
-            sink.record(RecordSink.CLASSES, classes.bytes(), classes.length());
+            sink.record(RecordSink.CLASSES, descriptorBuffer.bytes(), descriptorBuffer.length());
         }
         if (to.length() > 0) {
             int from = 0;

@@ -56,21 +56,24 @@ public final class ChangedFields {
             throw in.damaged("more fields asked for than there are");
         }
         Shape.Field current = mapping.today().get(nextField);
-        if (!goToNext(in)) {
+        int source = mapping.sources()[nextField];
+        boolean isStored = goToNext(in);
+        if (!isStored) {
             return null;
         }
-        Shape.Field stored = mapping.stored().get(mapping.sources()[nextField - 1]);
+        Shape.Field stored = mapping.stored().get(source);
+        // A letter is the JVM's code for a type: 'L' for any reference, and any other for a primitive.
         boolean isRetyped = stored.letter() == 'L' && !stored.type().equals(current.type());
         Object value =
                 isRetyped ? in.graph().takeRetyped(in, name(current), current.type()) : in.boxed(stored.letter());
         if (value == null && current.letter() != 'L') {
             throw nullForPrimitive(current, stored);
         }
-        char letter = Conversion.letter(current.type());
-        if (value != null && isRetyped && letter == 'L' && !isInstance(value.getClass(), current.type())) {
+        char targetLetter = Conversion.letter(current.type());
+        if (value != null && isRetyped && targetLetter == 'L' && !isInstance(value.getClass(), current.type())) {
             throw misfit(current, value);
         }
-        return Conversion.to(letter, value, current);
+        return Conversion.to(targetLetter, value, current);
     }
 
     private StateReadException nullForPrimitive(Shape.Field current, Shape.Field stored) {
@@ -138,14 +141,15 @@ public final class ChangedFields {
         List<@Nullable Object> values = new ArrayList<>();
         for (int each : mapping.unknown()) {
             Shape.Field field = mapping.stored().get(each);
-            Field now = ResolvedClass.of(type).unsaved(field);
+            Field unsavedField = ResolvedClass.of(type).unsaved(field);
             in.at = offsets[each];
-            // The field is unsaved only because the agent now weaves its package, so a value must not be lost silently.
-            if (now != null && UnsavedFields.isAssumedTransient(now)) {
-                if (!UnsavedFields.isDefault(now, in.boxed(field.letter()))) {
-                    throw UnsavedFields.undeclared(now);
+            // A transient field was saved while its class was unwoven. If only the agent's rule for packages has
+            // changed that, the user has not asked to drop the value, so losing one is an error.
+            if (unsavedField != null && UnsavedFields.isAssumedTransient(unsavedField)) {
+                if (!UnsavedFields.isDefault(unsavedField, in.boxed(field.letter()))) {
+                    throw UnsavedFields.undeclared(unsavedField);
                 }
-            } else if (now == null || DeclaredField.role(now) != FieldRole.EPHEMERAL) {
+            } else if (unsavedField == null || DeclaredField.role(unsavedField) != FieldRole.EPHEMERAL) {
                 values.add(in.boxed(field.letter()));
                 fields.add(new UnknownFields.Kept(declaringClassName(field), field));
             }

@@ -66,19 +66,23 @@ public final class ComparatorConstants {
         return order.getClass() == REVERSING;
     }
 
+    /** Returns whether the constant that names a comparator holds its reverse. */
     static boolean isReversedByConstant(Object order) {
         Name name = find(order, /* types= */ null);
         return name != null && name.index() == REVERSED;
     }
 
-    /** Returns the name of a comparator; null if no constant holds it. */
+    /**
+     * Returns the name of a comparator; null if no constant holds it or its reverse. {@code types} has the classes of
+     * the state, and is null to search only those that define the comparator.
+     */
     public static @Nullable Name find(Object comparator, @Nullable StateTypes types) {
-        Set<Class<?>> owners = new LinkedHashSet<>();
-        addDefiningClasses(comparator, owners);
+        Set<Class<?>> candidates = new LinkedHashSet<>();
+        addDefiningClasses(comparator, candidates);
         for (Class<?> each : types == null ? List.<Class<?>>of() : types.classes()) {
-            addNest(each, owners);
+            addNest(each, candidates);
         }
-        for (Class<?> owner : owners) {
+        for (Class<?> owner : candidates) {
             for (Field field : FIELDS.get(owner)) {
                 for (int index : new int[] {CONSTANT, REVERSED}) {
                     if (value(field, index) == comparator) {
@@ -94,27 +98,30 @@ public final class ComparatorConstants {
      * Adds the classes whose code has created a comparator, or the lambdas that the JDK has composed it of. It descends
      * into captured arguments, into arrays by one level, and into the fields of the JDK's comparators.
      */
-    private static void addDefiningClasses(@Nullable Object part, Set<Class<?>> owners) {
+    private static void addDefiningClasses(@Nullable Object part, Set<Class<?>> candidates) {
         if (part instanceof SerializedLambda lambda) {
             for (int i = 0; i < lambda.getCapturedArgCount(); i++) {
-                addDefiningClasses(lambda.getCapturedArg(i), owners);
+                addDefiningClasses(lambda.getCapturedArg(i), candidates);
             }
         } else if (part instanceof Object[] captured) {
             for (Object each : captured) {
-                addDefiningClasses(each instanceof Object[] ? null : each, owners);
+                if (!(each instanceof Object[])) {
+                    addDefiningClasses(each, candidates);
+                }
             }
         } else if (part != null && !StateTypes.isPlatform(part.getClass())) {
+            // A class from outside the JDK, such as that of a lambda or a comparator, ends the descent.
             Class<?> outer = part.getClass().getEnclosingClass();
-            addNest(outer == null ? part.getClass() : outer, owners);
+            addNest(outer == null ? part.getClass() : outer, candidates);
         } else if (part instanceof Comparator && part instanceof Serializable) {
             // Serialization reveals the fields of a JDK comparator, which reflection cannot access.
-            Shown.by(part).forEach(each -> addDefiningClasses(each, owners));
+            Shown.by(part).forEach(each -> addDefiningClasses(each, candidates));
         }
     }
 
-    private static void addNest(Class<?> member, Set<Class<?>> owners) {
-        if (!owners.contains(member)) {
-            Collections.addAll(owners, member.getNestMembers());
+    private static void addNest(Class<?> member, Set<Class<?>> candidates) {
+        if (!candidates.contains(member)) {
+            Collections.addAll(candidates, member.getNestMembers());
         }
     }
 

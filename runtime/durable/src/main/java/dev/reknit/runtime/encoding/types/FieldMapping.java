@@ -50,7 +50,8 @@ public record FieldMapping(
                 Conversion.check(owner, current.get(i).field, stored.get(sources[i]).field);
             }
         }
-        // An earlier release preserves the second name of a reversed comparator as fields of this wrapper.
+        // An earlier release may have stored the JDK's reversing comparator with extra fields, which hold a second name
+        // of the comparator. They are dropped rather than preserved.
         boolean dropsUnknown = storedType.name().equals("java.util.Collections.reverseOrder");
         int[] unknown = dropsUnknown ? new int[0] : indexesNotTaken(taken);
         return new FieldMapping(sources, storedType.fields(), now.fields(), unknown, now.finals());
@@ -103,9 +104,10 @@ public record FieldMapping(
             if (isSameClass && current.field.name().equals(each.field.name())) {
                 return i;
             }
+            // A former name is either qualified, as Class.field, or a simple name within the same class.
             if (byFormerName < 0
                     && !current.field.formerNames().isEmpty()
-                    && (current.field.isNamed(each.toString())
+                    && (current.field.isNamed(each.qualifiedName())
                             || (isSameClass && current.field.isNamed(each.field.name())))) {
                 byFormerName = i;
             }
@@ -128,6 +130,7 @@ public record FieldMapping(
             int[] found = IntStream.of(unmatched)
                     .filter(each -> field.name().equals(stored.get(each).field.name()))
                     .toArray();
+            // Without a field of the same name, take the first that has a former name.
             if (found.length == 0) {
                 found = IntStream.of(unmatched)
                         .filter(each -> field.isNamed(stored.get(each).field.name()))
@@ -154,9 +157,13 @@ public record FieldMapping(
 
     /** A field, with the class that declares it. */
     private record Declared(Shape level, Shape.Field field) {
+        String qualifiedName() {
+            return level.name() + '.' + field.name();
+        }
+
         @Override
         public String toString() {
-            return level.name() + '.' + field.name();
+            return qualifiedName();
         }
     }
 }

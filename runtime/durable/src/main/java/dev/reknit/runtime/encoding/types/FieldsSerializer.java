@@ -45,6 +45,7 @@ public final class FieldsSerializer extends Serializer {
                 Descriptor.of(Kind.OBJECT, shapes.stream().map(Shape::bare).toList()));
         this.fields = levels(type).stream()
                 .flatMap(each -> saved(each, type))
+                // Final fields come first.
                 .sorted(Comparator.comparing(each -> !Modifier.isFinal(each.getModifiers())))
                 .toList();
         this.finalFieldCount = descriptor().finals();
@@ -99,18 +100,19 @@ public final class FieldsSerializer extends Serializer {
     }
 
     @Override
-    public Field field(int place) {
-        return fields.get(place);
+    public Field field(int index) {
+        return fields.get(index);
     }
 
+    /** Writes a reference: to a constant by its name, or else by number. Only an all-final class has such constants. */
     @Override
     public void put(Object object, StateWriter to) {
-        Boolean any = hasConstants;
-        if (any == null) {
-            any = finalFieldCount == fields.size() && ConstantSerializer.hasAny(type());
-            hasConstants = any;
+        Boolean mayBeConstant = hasConstants;
+        if (mayBeConstant == null) {
+            mayBeConstant = finalFieldCount == fields.size() && ConstantSerializer.hasAny(type());
+            hasConstants = mayBeConstant;
         }
-        Serializer constant = any ? ConstantSerializer.ofConstant(object) : null;
+        Serializer constant = mayBeConstant ? ConstantSerializer.ofConstant(object) : null;
         if (constant != null) {
             constant.put(object, to);
         } else {
@@ -125,6 +127,7 @@ public final class FieldsSerializer extends Serializer {
         }
     }
 
+    /** Creates an object without a constructor, and reads its final fields. */
     @Override
     public Object make(StateReader from) {
         Object made = Instances.blank(type());
@@ -133,11 +136,13 @@ public final class FieldsSerializer extends Serializer {
         return made;
     }
 
+    /** Reads the non-final fields. */
     @Override
     public void load(Object made, StateReader from) {
         readFields(made, finalFieldCount, fields.size(), from);
     }
 
+    /** Loads the non-final fields of a constructed object. Those that were not stored keep their values. */
     @Override
     public void reload(Object existing, StateReader from) {
         SaveableSerializer.keepAdded(this, existing, from);

@@ -45,6 +45,7 @@ public final class FormSerializer extends Serializer {
         this.form = form;
     }
 
+    /** Returns this serializer, since a form has no fields that an object could retain from an earlier version. */
     @Override
     public Serializer of(Object object) {
         return this;
@@ -84,7 +85,8 @@ public final class FormSerializer extends Serializer {
      */
     @Override
     public Object make(StateReader from) {
-        if (from.refersToObjects() && (form == Form.IN_PLACE || from.isInFinalCycle())) {
+        boolean isFilledLater = from.refersToObjects() && (form == Form.IN_PLACE || from.isInFinalCycle());
+        if (isFilledLater) {
             return Instances.blank(type());
         }
         List<Object> contents = ImmutableCollectionSerializers.takeAll(from);
@@ -92,21 +94,25 @@ public final class FormSerializer extends Serializer {
         return read(contents, /* target= */ null, from);
     }
 
-    /** Reads the form into an existing object, unless that is deferred until other objects are complete. */
+    /**
+     * Reads the form into an existing object, unless that is deferred until other objects are complete. A form is read
+     * all at once, so the count of elements, {@code index}, is returned unchanged.
+     */
     @Override
     public int fill(Object made, StateReader from, int index) {
         if (from.atEnd() || from.mustWaitForAll()) {
             return index;
         }
+        // This only selects the remedy below: make() leaves such an object blank even if its field is not final.
         boolean isFilledInAnyField = form == Form.IN_PLACE && from.refersToObjects();
-        Object read = read(ImmutableCollectionSerializers.takeAll(from), made, from);
-        if (read.getClass() != made.getClass()) {
+        Object result = read(ImmutableCollectionSerializers.takeAll(from), made, from);
+        if (result.getClass() != made.getClass()) {
             throw new StateReadException("The saved " + type().getName() + " is read as a "
-                    + read.getClass().getName() + ", so it cannot be filled in place. "
+                    + result.getClass().getName() + ", so it cannot be filled in place. "
                     + (isFilledInAnyField ? FORMER_VERSION_REMEDY : "Make the field that holds it not final."));
         }
-        if (read != made) {
-            Instances.copy(read, made);
+        if (result != made) {
+            Instances.copy(result, made);
         }
         return index;
     }
@@ -116,15 +122,15 @@ public final class FormSerializer extends Serializer {
             throw from.damaged("a " + type().getName() + " without its serialized form");
         }
         try {
-            FormReader form = new FormReader(type(), from.graph().types(), bytes, contents.listIterator(1));
-            Object read = Objects.requireNonNull(form.read(target));
-            if (!form.isComplete()) {
+            FormReader reader = new FormReader(type(), from.graph().types(), bytes, contents.listIterator(1));
+            Object result = Objects.requireNonNull(reader.read(target));
+            if (!reader.isComplete()) {
                 from.graph().noteSkippedField();
             }
-            if (hasCopied(read, contents)) {
+            if (hasCopied(result, contents)) {
                 from.graph().noteDiffersFromStored();
             }
-            return read;
+            return result;
         } catch (IOException | ClassNotFoundException failure) {
             throw new StateReadException(
                     "The saved " + type().getName() + " cannot be read: " + failure + ". " + FORMER_VERSION_REMEDY,
@@ -136,11 +142,13 @@ public final class FormSerializer extends Serializer {
      * Returns whether deserialization has replaced a saved array or collection with a copy. Such a copy is not in any
      * checkpoint.
      */
-    private static boolean hasCopied(Object read, List<Object> contents) {
+    private static boolean hasCopied(Object result, List<Object> contents) {
         Set<Object> saved = Collections.newSetFromMap(new IdentityHashMap<>(0));
         contents.stream().filter(FormSerializer::mayBeCopied).forEach(saved::add);
         return !saved.isEmpty()
-                && !contents(read).stream().filter(FormSerializer::mayBeCopied).allMatch(saved::contains);
+                && !contents(result).stream()
+                        .filter(FormSerializer::mayBeCopied)
+                        .allMatch(saved::contains);
     }
 
     private static boolean mayBeCopied(@Nullable Object object) {

@@ -80,8 +80,8 @@ public final class LibraryTypes {
             String refusal = refusal(type);
             if (refusal != null) {
                 // For a data class outside the known libraries, prefer the message about inherited state.
-                String inherited =
-                        isKnown(type) || !CapturableTypes.isData(type) ? null : Serializers.inheritedState(type);
+                boolean isOtherData = !isKnown(type) && CapturableTypes.isData(type);
+                String inherited = isOtherData ? Serializers.inheritedState(type) : null;
                 return inherited != null ? new RefusedSerializer(type, inherited) : refused(type, refusal);
             }
             // An anonymous or local class is saved only if it is a library class with a form of its own.
@@ -94,7 +94,7 @@ public final class LibraryTypes {
                 return new FormSerializer(type, formOf(type));
             }
             boolean isInner = type.getEnclosingClass() != null && !Modifier.isStatic(type.getModifiers());
-            if (isInner && isView(type)) {
+            if (isInner && mayBeView(type)) {
                 return refused(type, "which is a view or an inner object without a serialized form");
             }
             return new FieldsSerializer(type);
@@ -105,6 +105,7 @@ public final class LibraryTypes {
         }
     }
 
+    /** Returns how a form is restored: as an immutable object, as one that is replaced when read, or in place. */
     private static Form formOf(Class<?> type) {
         if (isImmutable(type, new HashSet<>())) {
             return Form.IMMUTABLE;
@@ -117,8 +118,11 @@ public final class LibraryTypes {
         return serializer instanceof FieldsSerializer || serializer instanceof FormSerializer;
     }
 
-    /** Returns whether an inner class shows the contents of its outer object, rather than being data of its own. */
-    private static boolean isView(Class<?> inner) {
+    /**
+     * Returns whether an inner class is taken to show the contents of its outer object, rather than being data of its
+     * own. That is assumed of collections, maps and entries, and of all inner classes of the known libraries.
+     */
+    private static boolean mayBeView(Class<?> inner) {
         return isKnown(inner)
                 || Iterable.class.isAssignableFrom(inner)
                 || Map.class.isAssignableFrom(inner)
@@ -187,20 +191,24 @@ public final class LibraryTypes {
 
     /** Returns whether the class with a binary name is in one of the {@linkplain #KNOWN known packages}. */
     public static boolean isKnown(String className) {
-        String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
+        String packageName = className.substring(0, Math.max(0, className.lastIndexOf('.')));
         return KNOWN.stream()
-                .anyMatch(known -> known.endsWith(".") ? (name + '.').startsWith(known) : name.equals(known));
+                .anyMatch(known ->
+                        known.endsWith(".") ? (packageName + '.').startsWith(known) : packageName.equals(known));
     }
 
     /** Returns whether a class is immutable by contract, or has only final fields of immutable types. */
     private static boolean isImmutable(Class<?> type, Set<Class<?>> seen) {
-        return isSubtypeOfAny(type, IMMUTABLE)
-                || !seen.add(type)
-                || FieldsSerializer.levels(type).stream()
-                        .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                        .filter(each -> !Modifier.isStatic(each.getModifiers()))
-                        .allMatch(each ->
-                                Modifier.isFinal(each.getModifiers()) && isImmutableFieldType(each.getType(), seen));
+        if (isSubtypeOfAny(type, IMMUTABLE)) {
+            return true;
+        }
+        if (!seen.add(type)) {
+            return true; // The first visit of the class decides, which ends cycles.
+        }
+        return FieldsSerializer.levels(type).stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                .allMatch(each -> Modifier.isFinal(each.getModifiers()) && isImmutableFieldType(each.getType(), seen));
     }
 
     private static boolean isImmutableFieldType(Class<?> type, Set<Class<?>> seen) {

@@ -52,15 +52,15 @@ public final class NamedValueLookup {
         }
         for (Field each : successors(name, owner, types)) {
             Class<?> level = each.getDeclaringClass();
-            constructed = setByRootConstructor.get(new Name(level.getName(), each.getName(), name.index()));
-            if (constructed != null) {
-                return constructed;
+            Object ofSuccessor = setByRootConstructor.get(new Name(level.getName(), each.getName(), name.index()));
+            if (ofSuccessor != null) {
+                return ofSuccessor;
             }
             if (FieldInitializers.hasFinal(level, each.getName())) {
-                constructed = indexed(FieldInitializers.evaluateFinal(level, each.getName()), types)
+                Object evaluated = indexed(FieldInitializers.evaluateFinal(level, each.getName()), types)
                         .get(name.index());
-                if (constructed != null) {
-                    return constructed;
+                if (evaluated != null) {
+                    return evaluated;
                 }
             }
         }

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * A FIFO queue of the objects that remain to be written. It is paged: a single array for millions of objects would be
  * copied as it grows, and would be allocated in the old generation, where each stored reference costs the collector
  * work.
+ *
+ * <p>By default, {@link #take} releases its object, and an empty queue starts over at index 0. After {@link #keep}, the
+ * taken objects stay at their indexes until {@link #forget}, so that the queue also lists all that was written. {@link
+ * #all}, {@link #size} and {@link #at} are meant for that mode, and include the taken objects.
  */
 public final class ObjectQueue {
     private static final int PAGE_BITS = 12;
@@ -27,14 +31,14 @@ public final class ObjectQueue {
 
     private int end;
 
-    /** Whether removed objects are retained for {@link #all}. */
-    private boolean retainsRemoved;
+    /** Whether taken objects are retained for {@link #all}. */
+    private boolean retainsTaken;
 
     private @Nullable List<Object> all;
 
-    /** Retains removed objects from now on. */
+    /** Retains taken objects from now on. */
     public void keep() {
-        retainsRemoved = true;
+        retainsTaken = true;
     }
 
     /** Adds an object, with the number under which it is written. */
@@ -74,22 +78,20 @@ public final class ObjectQueue {
     public Object take() {
         Object taken = at(first);
         numbers.drop();
-        if (retainsRemoved) {
+        if (retainsTaken) {
             first++;
             return taken;
         }
         pages[page(first)][indexInPage(first)] = null;
-        if (++first == end) {
+        first++;
+        if (first == end) {
             first = 0;
             end = 0;
         }
         return taken;
     }
 
-    /**
-     * Returns a view of the queued objects, in order. It includes removed objects if they are {@linkplain #keep
-     * retained}.
-     */
+    /** Returns a view of the taken and the queued objects, in order. */
     public List<Object> all() {
         if (all == null) {
             all = new AbstractList<>() {
@@ -107,7 +109,7 @@ public final class ObjectQueue {
         return all;
     }
 
-    /** Removes all objects. */
+    /** Takes all queued objects. */
     public void clear() {
         while (!isEmpty()) {
             Object unused = take();

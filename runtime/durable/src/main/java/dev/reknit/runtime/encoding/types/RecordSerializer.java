@@ -134,9 +134,9 @@ final class RecordSerializer extends Serializer {
     }
 
     /**
-     * Creates a record, at first from components that may not be filled yet. If the constructor copies or rejects them,
-     * the record is noted as <i>eager</i>, for which {@code finishParts} completes the components, and it is
-     * constructed again. {@code foundEager} returns false if a second attempt would change nothing.
+     * Creates a record. Its components are usually filled later, which fails for an <i>eager</i> class: one whose
+     * constructor copies or rejects them. Only a construction reveals that. So at the first such record of a class,
+     * {@code foundEager} marks the class, and that record is constructed again.
      */
     @Override
     public Object make(StateReader from) {
@@ -144,16 +144,18 @@ final class RecordSerializer extends Serializer {
         if (descriptor().kind() == Kind.VALUE) {
             return construct(values);
         }
-        from.finishParts();
+        from.finishParts(); // Completes the components only if the class is already marked as eager.
         try {
             Object made = construct(values);
             List<CopiedComponent> copies = copies(made, values);
-            if (copies.isEmpty() || !from.foundEager()) {
+            boolean needsRetry = !copies.isEmpty() && from.foundEager();
+            if (!needsRetry) {
                 from.graph().addCopiedComponents(copies);
                 return made;
             }
         } catch (StateReadException refused) {
-            if (!from.foundEager()) {
+            boolean needsRetry = from.foundEager();
+            if (!needsRetry) {
                 throw refused;
             }
         }
@@ -173,7 +175,9 @@ final class RecordSerializer extends Serializer {
         try {
             for (int i = 0; i < values.length; i++) {
                 Object kept = fields[i].get(record);
-                if (kept != values[i] && !(kept != null && Serializers.isInline(kept) && kept.equals(values[i]))) {
+                boolean isSame =
+                        kept == values[i] || (kept != null && Serializers.isInline(kept) && kept.equals(values[i]));
+                if (!isSame) {
                     copies.add(new CopiedComponent(fields[i], values[i], kept));
                 }
             }

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the path to a value that cannot be saved, by encoding the graph again and recording each reference. */
 public final class ReferencePath {
+    /** One step for each object that the writer has queued, in the order of the queue. */
     private final List<Step> steps = new ArrayList<>();
+
     private final Deque<String> names = new ArrayDeque<>();
     /** The index in {@link #steps} of the object that is being encoded. */
     private int current = -1;
@@ -65,6 +67,7 @@ public final class ReferencePath {
         return null;
     }
 
+    /** Writes one object from a reset writer, which then has counted its references. Returns false at a refusal. */
     private static boolean write(Object object, StateWriter to) {
         to.cutTo(0);
         to.references(0);
@@ -77,20 +80,23 @@ public final class ReferencePath {
         }
     }
 
-    /** Completes the path, which ends with a reference of the object with the index {@code holder}. */
+    /**
+     * Completes the path, which ends with a reference of the object with the index {@code holder}. It walks from there
+     * back to the root, so the first field that it passes is the last one of the path.
+     */
     private ReferencePath endAt(int holder, int reference) {
-        boolean hasField = false;
-        int last = reference;
+        boolean hasPassedField = false;
+        int followed = reference;
         for (int at = holder; at >= 0; ) {
             Step step = steps.get(at);
-            String name = pathSegment(step.object, last);
+            String name = pathSegment(step.object, followed);
             names.addFirst(name);
-            if (!hasField && step.object instanceof Record) {
+            if (!hasPassedField && step.object instanceof Record) {
                 component = name.substring(1) + " from the record "
                         + step.object.getClass().getSimpleName();
             }
-            hasField |= step.object instanceof Record || step.object instanceof Saveable;
-            last = step.reference;
+            hasPassedField |= step.object instanceof Record || step.object instanceof Saveable;
+            followed = step.reference;
             at = step.from;
         }
         names.addFirst(steps.get(0).object.getClass().getSimpleName());
@@ -112,21 +118,25 @@ public final class ReferencePath {
     /** Names a reference by its position: the fields come first, then the elements or alternating keys and values. */
     private static String pathSegment(Object object, int reference) {
         Serializer serializer = Serializers.of(object);
-        int left = reference;
+        int index = reference - 1; // Among the remaining references, starting at 0.
         for (Shape.Field field : serializer.descriptor().fields()) {
-            if (field.letter() == 'L' && --left == 0) {
-                return '.' + field.name();
+            if (field.letter() == 'L') {
+                if (index == 0) {
+                    return '.' + field.name();
+                }
+                index--;
             }
         }
         if (serializer.descriptor().contents() != Contents.ENTRIES) {
-            return "[" + (left - 1) + ']';
+            return "[" + index + ']';
         }
         Iterator<? extends Map.Entry<?, ?>> entries =
                 ((Map<?, ?>) object).entrySet().iterator();
-        for (int i = 0; i < (left - 1) / 2; i++) {
+        for (int i = 0; i < index / 2; i++) {
             entries.next();
         }
         Object key = entries.next().getKey();
-        return left % 2 == 1 ? ".keySet()" : "[" + (Serializers.isInline(key) ? key : (left - 1) / 2) + ']';
+        boolean isKey = index >= 0 && index % 2 == 0;
+        return isKey ? ".keySet()" : "[" + (Serializers.isInline(key) ? key : index / 2) + ']';
     }
 }

@@ -15,18 +15,22 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The current serializer of a {@link StoredClass}, and the mapping of its fields. Not thread-safe. */
+/**
+ * The current serializer of a {@link StoredClass}, and the mapping of its fields. {@link #serializer} determines both.
+ * The other fields cache what is derived from them, once for all objects of the class. Not thread-safe.
+ */
 public final class ResolvedClass {
     private final Descriptor descriptor;
     private @Nullable Serializer serializer;
     private @Nullable FieldMapping mapping;
+    /** The result of {@link #opaque()}; null until needed. */
     private @Nullable StoredClass opaque;
 
     /** The current fields that are no longer saved, by their stored field; null until needed. */
-    private @Nullable Map<Shape.Field, Field> unsaved;
+    private @Nullable Map<Shape.Field, Field> noLongerSaved;
 
     /** The added fields that {@link #reportUnset} examines; null until needed. */
-    private @Nullable List<Field> uninitialized;
+    private @Nullable List<Field> addedFields;
 
     /** The constants of an enum that have been read, by their index in the descriptor; null before the first. */
     private @Nullable Object @Nullable [] constants;
@@ -82,6 +86,7 @@ public final class ResolvedClass {
             if (known == null) {
                 known = new UnknownSerializer(descriptor);
             }
+            // This is only a shortcut for the usual case: between() returns null for any unchanged class.
             boolean isUnchanged =
                     known instanceof SaveableSerializer && known.descriptor().equals(descriptor);
             mapping = isUnchanged
@@ -118,21 +123,22 @@ public final class ResolvedClass {
     /** Returns the field that has the name of a stored one, but is no longer saved; null if there is none. */
     @Nullable
     Field unsaved(Shape.Field stored) {
-        if (unsaved == null) {
-            unsaved = serializer == null ? Map.of() : UnsavedFields.successors(descriptor, serializer.type());
+        if (noLongerSaved == null) {
+            noLongerSaved = serializer == null ? Map.of() : UnsavedFields.successors(descriptor, serializer.type());
         }
-        return unsaved.get(stored);
+        return noLongerSaved.get(stored);
     }
 
     /** Warns of the added fields that are unset in a recovered object because their initializers did not run. */
     public void reportUnset(Object made, StateTypes types) {
+        // Only a changed class that is saved field by field can have such fields.
         if (mapping != null
                 && (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer)
                 && serializer.type() == made.getClass()) {
-            if (uninitialized == null) {
-                uninitialized = UnsavedFields.added(mapping, serializer, types);
+            if (addedFields == null) {
+                addedFields = UnsavedFields.added(mapping, serializer, types);
             }
-            UnsavedFields.reportUnset(uninitialized, made);
+            UnsavedFields.reportUnset(addedFields, made);
         }
     }
 

@@ -71,14 +71,11 @@ public final class TypeArguments {
     /** The field or parameter that messages name. */
     private final Variable variable;
 
-    /**
-     * Receives the message for a number or string in place of a class of the application, and whether it is a key. Null
-     * during recovery, which compares only with the classes of the JDK.
-     */
-    private final @Nullable BiConsumer<String, Boolean> mismatches;
+    /** Receives the message for each mismatch, and whether the value is a key. Null in the mode that throws. */
+    private final @Nullable BiConsumer<String, Boolean> onMismatch;
 
-    private TypeArguments(Variable variable, @Nullable BiConsumer<String, Boolean> mismatches) {
-        this.mismatches = mismatches;
+    private TypeArguments(Variable variable, @Nullable BiConsumer<String, Boolean> onMismatch) {
+        this.onMismatch = onMismatch;
         this.variable = variable;
     }
 
@@ -93,18 +90,19 @@ public final class TypeArguments {
      * @throws StateReadException if it has different type arguments
      */
     public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
-        walk(new TypeArguments(variable, /* mismatches= */ null), declared, value);
+        walk(new TypeArguments(variable, /* onMismatch= */ null), declared, value);
     }
 
-    /** Returns a test that reports where an object of a class has numbers or strings in place of the application's types. */
+    /** Returns a check that reports where an object has numbers or strings in place of the application's types. */
     public static Consumer<Object> reporter(Class<?> type, Consumer<Difference> to) {
         Map<Field, ResolvedType> fields = checkedFields(type, each -> !isOfPlatform(each));
         return object -> fields.forEach((field, declared) -> {
             String name = field.getDeclaringClass().getName() + '.' + field.getName();
-            // An entry with such a key is never found. Any other value may be a sentinel of the container.
-            BiConsumer<String, Boolean> mismatches =
+            // Only a key fails the recovery check, since its entry is never found. Any other value may be a sentinel of
+            // the container.
+            BiConsumer<String, Boolean> onMismatch =
                     (text, isKey) -> to.accept(new Difference(Difference.Effect.UNREAD, name, text, isKey));
-            walk(new TypeArguments(Variable.of(field), mismatches), declared, Instances.get(field, object));
+            walk(new TypeArguments(Variable.of(field), onMismatch), declared, Instances.get(field, object));
         });
     }
 
@@ -123,9 +121,10 @@ public final class TypeArguments {
         Map<Field, ResolvedType> checked = new LinkedHashMap<>();
         for (Field each : fields) {
             ResolvedType resolved = ResolvedType.of(each.getGenericType(), bound);
-            // The type uses a variable that a subclass binds, as in "class Totals extends Box<Long>".
-            boolean isInherited = !resolved.equals(ResolvedType.of(each.getGenericType(), Map.of()));
-            if (hasCheckedArgument(resolved, isInherited, isChecked)) {
+            // If the type uses a variable that a subclass binds, as in "class Totals extends Box<Long>", it is itself
+            // an argument of an application class.
+            boolean isInApplicationType = !resolved.equals(ResolvedType.of(each.getGenericType(), Map.of()));
+            if (hasCheckedArgument(resolved, isInApplicationType, isChecked)) {
                 checked.put(each, resolved);
             }
         }
@@ -149,8 +148,8 @@ public final class TypeArguments {
     }
 
     /**
-     * Returns whether a type is a final JDK class. Only such types can be checked reliably, since containers may store
-     * their own sentinels among the elements, and use {@code Object[]}.
+     * Returns whether a type is a final JDK class. Only a mismatch between two such types is certain enough to throw,
+     * since containers may store their own sentinels among the elements, and use {@code Object[]}.
      */
     private static boolean isFinalOfPlatform(Class<?> type) {
         return isOfPlatform(type) && !type.isArray() && Modifier.isFinal(type.getModifiers());
@@ -184,10 +183,10 @@ public final class TypeArguments {
         } else if (isCheckedInThisMode(type.raw()) && isFinalOfPlatform(value.getClass())) {
             String text = "The saved state has a " + value.getClass().getName() + " within " + variable.name()
                     + ", which requires a " + type.raw().getName() + " now. " + variable.remedy();
-            if (mismatches == null) {
+            if (onMismatch == null) {
                 throw new StateReadException(text);
             }
-            mismatches.accept(text, isKey);
+            onMismatch.accept(text, isKey);
         }
     }
 
@@ -195,7 +194,7 @@ public final class TypeArguments {
      * Returns whether a declared type counts: a final JDK class when throwing, and one outside the JDK when reporting.
      */
     private boolean isCheckedInThisMode(Class<?> declared) {
-        return mismatches == null ? isFinalOfPlatform(declared) : !isOfPlatform(declared);
+        return onMismatch == null ? isFinalOfPlatform(declared) : !isOfPlatform(declared);
     }
 
     /** Visits the generic fields of an application object, or the contents of a JDK container. */
@@ -226,8 +225,12 @@ public final class TypeArguments {
         int visitsLeft = MAX_VISITED;
         int valuesLeft = MAX_ELEMENTS;
         for (Object each : all) {
-            visit(type, each, all instanceof Set, pending);
-            if (--visitsLeft == 0 || (each != null && --valuesLeft == 0)) {
+            visit(type, each, /* isKey= */ all instanceof Set, pending);
+            visitsLeft--;
+            if (each != null) {
+                valuesLeft--;
+            }
+            if (visitsLeft == 0 || valuesLeft == 0) {
                 return;
             }
         }

@@ -62,7 +62,10 @@ public final class UnsavedFields {
         return found;
     }
 
-    /** Returns whether a field is unsaved only because the {@link PackageRule} has had its class woven. */
+    /**
+     * Returns whether a transient field is unsaved only because the agent has woven its class by the
+     * {@link PackageRule}, without the user asking for that. Such a class has the constant {@link PackageRule#MARK}.
+     */
     static boolean isAssumedTransient(Field field) {
         return DeclaredField.role(field) == FieldRole.TRANSIENT
                 && constant(field.getDeclaringClass(), PackageRule.MARK) != null;
@@ -78,17 +81,24 @@ public final class UnsavedFields {
                         + constant(type, PackageRule.MARK) + ", or mark it @Ephemeral to erase the value.");
     }
 
-    /** Returns the added fields whose initializer does not run. In an unwoven class, any field may have one. */
+    /** Returns the fields that were not stored, and that may have an initializer which recovery does not run. */
     static List<Field> added(FieldMapping mapping, Serializer serializer, StateTypes types) {
         return IntStream.range(0, mapping.sources().length)
                 .filter(each -> mapping.sources()[each] < 0)
                 .mapToObj(serializer::field)
                 .filter(each -> !AddedFields.isInitialized(each, types))
-                .filter(each -> !Shape.isWoven(each.getDeclaringClass())
-                        || List.of(Objects.requireNonNullElse(constant(each.getDeclaringClass(), INITIALIZED), "")
-                                        .split(",", -1))
-                                .contains(each.getName()))
+                .filter(UnsavedFields::mayHaveInitializer)
                 .toList();
+    }
+
+    /** Returns whether a constructor may set a field. Only a woven class lists those fields. */
+    private static boolean mayHaveInitializer(Field field) {
+        Class<?> type = field.getDeclaringClass();
+        if (!Shape.isWoven(type)) {
+            return true;
+        }
+        String initialized = Objects.requireNonNullElse(constant(type, INITIALIZED), "");
+        return List.of(initialized.split(",", -1)).contains(field.getName());
     }
 
     /** Reports those of some fields that are null, 0 or false in an object, once for each class. */
@@ -116,6 +126,7 @@ public final class UnsavedFields {
         return Objects.equals(value, Array.get(Array.newInstance(field.getType(), 1), 0));
     }
 
+    /** Returns a string constant that the weaver has added to a class; null if there is none. */
     private static @Nullable String constant(Class<?> type, String name) {
         try {
             Field constant = type.getDeclaredField(name);

@@ -293,16 +293,16 @@ public final class WholeComparators {
         if (token == null || (to.types() != null && mustBeData(order, to.owners()))) {
             return null;
         }
-        Origin origin = token.chosen;
-        if (origin != null && applies(origin, token, to)) {
-            return origin.name();
+        Origin earlier = token.chosen;
+        if (earlier != null && applies(earlier, token, to)) {
+            return earlier.name();
         }
         if (ConstructorValues.isData(order, to)) {
             return null; // Recovery may instantiate all its classes, so it needs no name.
         }
         List<Origin> applicable =
                 token.origins.stream().filter(each -> applies(each, token, to)).toList();
-        origin = chooseAmong(order, applicable, to);
+        Origin origin = chooseAmong(order, applicable, to);
         if (token.chosen == null && to.types() != null) {
             token.chosen = origin;
         }

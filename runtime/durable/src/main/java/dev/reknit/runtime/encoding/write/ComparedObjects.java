@@ -11,12 +11,16 @@ import java.util.function.Predicate;
  * It encodes each object again, compares the hash of the bytes with the object's last fingerprint, and stores that hash
  * as the new fingerprint. Guarded by the graph's lock.
  *
- * <p>Every durable object has an instance. To save memory, this class extends its hash table, and has no encoder. The
- * fingerprint 0 means that an object has none yet, or could not be saved.
+ * <p>Every durable object has an instance. To save memory, this class extends its hash table, and has no encoder. A
+ * <i>place</i> is an index in that table. Each method that compares an object also renews its fingerprint, so a change
+ * is reported once.
  */
 public final class ComparedObjects extends IdentityTable {
     private static final int MAX_SMALL_OBJECTS = 64;
     private static final int MAX_SMALL_BYTES = 1 << 13;
+
+    /** The fingerprint of an object that has not been encoded yet, or could not be saved. */
+    private static final long NO_FINGERPRINT = 0;
 
     /** Replaces the fingerprint of an array whose elements were written individually since the last comparison. */
     private static final long OUTDATED = -1;
@@ -37,8 +41,11 @@ public final class ComparedObjects extends IdentityTable {
         comparedBytes = 0;
         for (int i = 0; i < places(); i++) {
             Object object = at(i);
-            if (object != null && !known.test(object) && isCompared(object) && !renewAndMatch(trial, i, object)) {
-                changed.accept(object);
+            if (object != null && !known.test(object) && isCompared(object)) {
+                boolean same = renewAndMatch(trial, i, object);
+                if (!same) {
+                    changed.accept(object);
+                }
             }
         }
     }
@@ -49,17 +56,19 @@ public final class ComparedObjects extends IdentityTable {
         compareRange(trial, 0, places(), any -> false, changed);
     }
 
-    /** Reports the changed objects in a range of positions, and returns the number of positions below it. */
+    /**
+     * Reports the changed objects in a range of places, except those that cannot be saved. Returns the number of places
+     * below the range, where a caller that works downwards continues.
+     */
     public int compareRange(
             TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
         for (int i = from; i < Math.min(to, places()); i++) {
             Object object = at(i);
-            if (object != null
-                    && !skipped.test(object)
-                    && isCompared(object)
-                    && !renewAndMatch(trial, i, object)
-                    && fingerprint(i) != 0) {
-                changed.accept(object);
+            if (object != null && !skipped.test(object) && isCompared(object)) {
+                boolean same = renewAndMatch(trial, i, object);
+                if (!same && fingerprint(i) != NO_FINGERPRINT) {
+                    changed.accept(object);
+                }
             }
         }
         return Math.min(from, places());
@@ -87,7 +96,7 @@ public final class ComparedObjects extends IdentityTable {
     /** Takes the first fingerprint of the objects that have none yet. */
     public void fingerprintNew(TrialEncoding trial) {
         for (int i = 0; i < places(); i++) {
-            Object object = fingerprint(i) == 0 ? at(i) : null;
+            Object object = fingerprint(i) == NO_FINGERPRINT ? at(i) : null;
             if (object != null && isCompared(object)) {
                 boolean unused = renewAndMatch(trial, i, object);
             }
@@ -101,7 +110,7 @@ public final class ComparedObjects extends IdentityTable {
             return false;
         }
         boolean same = renewAndMatch(trial, place, object);
-        return fingerprint(place) == 0 ? otherwise : !same;
+        return fingerprint(place) == NO_FINGERPRINT ? otherwise : !same;
     }
 
     /** Returns whether the objects are few and small enough to compare them on every call. */
@@ -111,10 +120,10 @@ public final class ComparedObjects extends IdentityTable {
 
     /** Renews the fingerprint of an object, and returns whether it equals the previous one. */
     private boolean renewAndMatch(TrialEncoding trial, int place, Object object) {
-        // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
-        long fingerprint = trial.write(object) ? trial.print() : 0;
+        // An object that cannot be saved gets no fingerprint; the next encoding reports the failure.
+        long fingerprint = trial.write(object) ? trial.print() : NO_FINGERPRINT;
         comparedBytes += trial.length();
-        boolean same = fingerprint != 0 && fingerprint == fingerprint(place);
+        boolean same = fingerprint != NO_FINGERPRINT && fingerprint == fingerprint(place);
         fingerprint(place, fingerprint);
         return same;
     }

@@ -56,9 +56,9 @@ public final class EditHistories {
     private Map<Key, History> setAside = Map.of();
 
     /**
-     * The revision that each collection's stored edits lead to, as of the last recovery or {@link ForeignEdits}. A
-     * resumed history numbers its revisions from a checksum instead, while the process that wrote those edits continues
-     * its count. This map lets the next edits of that process be recognized.
+     * By number, the revision that each collection's stored edits lead to, as of the last recovery or
+     * {@link ForeignEdits}. The process that wrote those edits continues from that revision, while a resumed history
+     * begins at a checksum of the collection. So only this map lets the next edits of that process be recognized.
      */
     private Map<Long, Integer> storedRevisions = Map.of();
 
@@ -72,7 +72,7 @@ public final class EditHistories {
     private static final class Key {
         long number;
 
-        Key of(long now) {
+        Key set(long now) {
             number = now;
             return this;
         }
@@ -102,18 +102,18 @@ public final class EditHistories {
     // ---- the histories by number
 
     public @Nullable History get(long number) {
-        return byNumber.isEmpty() ? null : byNumber.get(probe.of(number));
+        return byNumber.isEmpty() ? null : byNumber.get(probe.set(number));
     }
 
     void put(History history) {
         if (get(history.number) != history) {
-            byNumber.put(new Key().of(history.number), history);
+            byNumber.put(new Key().set(history.number), history);
         }
     }
 
     public void forget(long number) {
         if (!byNumber.isEmpty()) {
-            byNumber.remove(probe.of(number));
+            byNumber.remove(probe.set(number));
         }
     }
 
@@ -123,7 +123,7 @@ public final class EditHistories {
      */
     public void forgetEdits() {
         byNumber.values().removeIf(EditHistory.class::isInstance);
-        byNumber.values().forEach(each -> each.reset(History.NONE));
+        byNumber.values().forEach(each -> each.reset(History.NONE)); // No reader has any of their revisions.
     }
 
     // ---- encodings
@@ -147,7 +147,7 @@ public final class EditHistories {
     /** Returns the history that {@link #setAside} has set aside for an object; null if there is none. */
     @Nullable
     History getSetAside(long number) {
-        return setAside.isEmpty() ? null : setAside.get(probe.of(number));
+        return setAside.isEmpty() ? null : setAside.get(probe.set(number));
     }
 
     public void dropSetAside() {
@@ -168,10 +168,10 @@ public final class EditHistories {
     }
 
     /**
-     * Returns whether to keep an encoded copy of a collection that has not changed yet. Copies of byte arrays are
-     * limited, since binary data is mostly replaced, not edited.
+     * Returns whether to keep an encoded copy of a collection that has not changed yet. A large byte array is counted
+     * against a limit for all of them, since binary data is mostly replaced, not edited.
      */
-    boolean isWorthACopy(Object collection) {
+    boolean reserveCopy(Object collection) {
         if (collection instanceof byte[] bytes && bytes.length >= MIN_UNCHANGED_BYTES) {
             binaryBytes += bytes.length;
             return binaryBytes <= EditHistory.MAX_BYTES / 4;
@@ -209,7 +209,7 @@ public final class EditHistories {
             if (object == null) {
                 continue;
             }
-            long length = stored.bodyLength(slot);
+            long length = stored.bodyLength(slot); // Negative if changes by key follow the body.
             Integer revision = stored.revision(slot);
             if (revision != null) {
                 noteStoredRevision(stored.slots().number(slot), revision);
@@ -242,7 +242,7 @@ public final class EditHistories {
             return Arrays.equals(to.bytes(), 0, to.length(), body, 0, body.length);
         });
         fields.release();
-        history.reset(same ? history.count : History.NONE);
+        history.reset(same ? history.count : History.NONE); // Readers have the newest revision, or none.
         return history;
     }
 
@@ -253,7 +253,8 @@ public final class EditHistories {
     private History resumeElements(Object collection, long number, Serializer serializer, byte[] body) {
         EditHistory history = new EditHistory(number, PieceTable.firstRevision(body));
         history.noteLength(body.length);
-        if (isWorthACopy(collection)) {
+        boolean keepsCopy = reserveCopy(collection);
+        if (keepsCopy) {
             history.keepCopy(new PieceTable(body, serializer.descriptor(), scan));
         }
         history.reset(history.count); // All readers have this revision.

@@ -41,11 +41,11 @@ final class EditHistory extends History {
     /** The retained edits, each preceded by its length. */
     private byte[] edits = NO_BYTES;
 
-    /** The offset in {@link #edits} of each retained edit, oldest first. The last edit ends at {@link #end}. */
+    /** The offset in {@link #edits} of each retained edit, oldest first. The last edit ends at {@link #editsEnd}. */
     private int[] starts = NO_STARTS;
 
     private int retained;
-    private int end;
+    private int editsEnd;
 
     /** The body at {@link #copyRevision}. It is dropped together with any edit that it still lacks. */
     private @Nullable SoftReference<PieceTable> copy;
@@ -53,10 +53,10 @@ final class EditHistory extends History {
     private long copyRevision;
 
     /** The length of the body when it was last encoded whole. */
-    private long length;
+    private long bodyLength;
 
     /** The number of elements at that time; 0 if there was no recorder. */
-    private int size;
+    private int elementCount;
 
     EditHistory(long number, int firstRevision) {
         super(number);
@@ -72,13 +72,14 @@ final class EditHistory extends History {
      * Notes the length of the body, and the number of elements if there is a recorder. Both serve to estimate growth.
      */
     void noteLength(long bytes) {
-        length = bytes;
-        size = recorder == null ? 0 : recorder.size();
+        bodyLength = bytes;
+        elementCount = recorder == null ? 0 : recorder.size();
     }
 
+    /** Returns the current length of the body, assuming that it has grown in proportion to its elements. */
     private int estimatedLength() {
-        double growth = recorder == null || size == 0 ? 1 : (double) recorder.size() / size;
-        return (int) Math.min(MAX_BYTES, length * growth);
+        double growth = recorder == null || elementCount == 0 ? 1 : (double) recorder.size() / elementCount;
+        return (int) Math.min(MAX_BYTES, bodyLength * growth);
     }
 
     /** Keeps a copy of the newest revision. */
@@ -92,7 +93,7 @@ final class EditHistory extends History {
     PieceTable updateCopy() {
         PieceTable contents = copy == null ? null : copy.get();
         for (; contents != null && copyRevision < count; copyRevision++) {
-            ByteInput in = new ByteInput(edits, start(copyRevision), end);
+            ByteInput in = new ByteInput(edits, start(copyRevision), editsEnd);
             int from = in.skipBlock();
             contents.apply(Arrays.copyOfRange(edits, from, in.at), null);
         }
@@ -101,44 +102,46 @@ final class EditHistory extends History {
 
     /** Adds an edit, given as a range of bytes that starts with its length. */
     void add(byte[] bytes, int from, int to) {
-        int added = to - from;
+        int addedBytes = to - from;
         int limit = estimatedLength();
-        if (added > limit) { // Writing the collection whole is cheaper, so only count the revision.
+        if (addedBytes > limit) { // Writing the collection whole is cheaper, so only count the revision.
             dropBefore(count);
             copy = null;
             count++;
             return;
         }
-        if (added > edits.length - end) {
-            ensureCapacity(added, limit);
+        if (addedBytes > edits.length - editsEnd) {
+            ensureCapacity(addedBytes, limit);
         }
         if (retained == starts.length) {
             starts = Arrays.copyOf(starts, 2 * retained + 2);
         }
-        System.arraycopy(bytes, from, edits, end, added);
-        starts[retained++] = end;
-        end += added;
+        System.arraycopy(bytes, from, edits, editsEnd, addedBytes);
+        starts[retained++] = editsEnd;
+        editsEnd += addedBytes;
         count++;
     }
 
     /** Drops the edits that no reader or copy lacks, and the oldest others if they exceed the limit. Then resizes. */
-    private void ensureCapacity(int added, int limit) {
-        long needed = Math.min(
-                Math.min(base(/* forFile= */ true), base(/* forFile= */ false)), copy == null ? count : copyRevision);
-        long first = Math.max(needed, count - retained);
-        if (end - start(first) > limit) {
+    private void ensureCapacity(int addedBytes, int limit) {
+        long ofOldestReader = Math.min(base(/* forFile= */ true), base(/* forFile= */ false));
+        long oldestNeeded = Math.min(ofOldestReader, copy == null ? count : copyRevision);
+        long firstKept = Math.max(oldestNeeded, count - retained);
+        if (editsEnd - start(firstKept) > limit) {
             // Drop down to half the limit, so that this is not needed again for the next edit.
-            while (end - start(first) > limit / 2) {
-                first++;
+            while (editsEnd - start(firstKept) > limit / 2) {
+                firstKept++;
             }
         }
-        dropBefore(first);
-        int capacity = (end + added) * 3 / 2;
+        dropBefore(firstKept);
+        int capacity = (editsEnd + addedBytes) * 3 / 2;
+        // Grow the array, or shrink one that is far too large.
         if (capacity > edits.length || capacity < edits.length / 8) {
             edits = Arrays.copyOf(edits, capacity);
         }
     }
 
+    /** Drops the edits that lead up to a revision, and the copy if it lacks one of them. */
     private void dropBefore(long revision) {
         int from = start(revision);
         int kept = (int) (count - revision);
@@ -146,8 +149,8 @@ final class EditHistory extends History {
             starts[i] = starts[retained - kept + i] - from;
         }
         retained = kept;
-        end -= from;
-        System.arraycopy(edits, from, edits, 0, end);
+        editsEnd -= from;
+        System.arraycopy(edits, from, edits, 0, editsEnd);
         if (copyRevision < revision) {
             copy = null;
         }
@@ -155,7 +158,7 @@ final class EditHistory extends History {
 
     /** Returns the offset of the edit that applies to a retained revision. */
     private int start(long revision) {
-        return revision == count ? end : starts[retained - (int) (count - revision)];
+        return revision == count ? editsEnd : starts[retained - (int) (count - revision)];
     }
 
     /**
@@ -164,12 +167,13 @@ final class EditHistory extends History {
      */
     boolean writeMissing(boolean forFile, RecordOutput output) {
         long base = base(forFile);
-        if (base < count - retained || end - start(base) > estimatedLength() / 2) {
+        // The base is the revision that the reader has. If that is NONE, it is below all retained ones.
+        if (base < count - retained || editsEnd - start(base) > estimatedLength() / 2) {
             return false;
         }
         if (base < count) {
             EditEntries.begin(number, EditEntries.EDITS, firstRevision + (int) base, output);
-            output.writer().putBytes(edits, start(base), end - start(base));
+            output.writer().putBytes(edits, start(base), editsEnd - start(base));
             output.end();
         }
         return true;

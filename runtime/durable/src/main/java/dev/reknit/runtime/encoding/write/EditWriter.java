@@ -239,20 +239,23 @@ public final class EditWriter {
         if (history == null) {
             return writeWithNewHistory(collection, number, serializer, isSaved);
         }
-        // The recorder has seen all changes: write the edits that readers lack, or else the whole collection.
-        if (finder.addRecorded(collection, serializer, history)) {
-            if (isSaved && history.writeMissing(forFile, output)) {
+        // If the recorder has seen all changes, write the edits that readers lack, or else the whole collection.
+        boolean isRecorded = finder.addRecorded(collection, serializer, history);
+        if (isRecorded) {
+            boolean isWrittenAsEdits = isSaved && history.writeMissing(forFile, output);
+            if (isWrittenAsEdits) {
                 edited.put(collection, null);
                 return history;
             }
             return writeRecordedWhole(collection, serializer, history);
         }
         // Otherwise find the changes by comparison, and make the same choice.
-        PieceTable contents = compare(collection, serializer, history);
+        PieceTable contents = addByComparison(collection, serializer, history);
         if (contents == null) {
             return writeWithNewHistory(collection, number, serializer, isSaved);
         }
-        if (isSaved && history.writeMissing(forFile, output)) {
+        boolean isWrittenAsEdits = isSaved && history.writeMissing(forFile, output);
+        if (isWrittenAsEdits) {
             edited.put(collection, contents.body());
             return history;
         }
@@ -264,7 +267,7 @@ public final class EditWriter {
      * Adds the changes that a comparison finds, and returns the new body; null if there is no earlier revision to
      * compare with.
      */
-    private @Nullable PieceTable compare(Object collection, Serializer serializer, EditHistory history) {
+    private @Nullable PieceTable addByComparison(Object collection, Serializer serializer, EditHistory history) {
         int from = to.length();
         try {
             PieceTable before = history.updateCopy();
@@ -300,7 +303,8 @@ public final class EditWriter {
         // A saved collection is here because it has changed, so it gets a history from a smaller size on, and a copy.
         int minBytes = isSaved ? MIN_COLLECTION_BYTES : EditHistories.MIN_UNCHANGED_BYTES;
         output.begin(number, to.classOf(serializer));
-        if (isSaved || (!isSavedByKey && histories.isWorthACopy(collection))) {
+        boolean keepsCopy = isSaved || (!isSavedByKey && histories.reserveCopy(collection));
+        if (keepsCopy) {
             output.copyUpTo(EditHistory.MAX_BYTES); // The output copies the body while it is written.
         }
         serializer.write(collection, to);

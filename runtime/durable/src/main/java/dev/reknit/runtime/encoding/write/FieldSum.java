@@ -24,11 +24,11 @@ public final class FieldSum extends StateWriter {
     private long sum;
     private int depth;
 
-    /** The old values of the reference fields, in the range from {@code from} to {@code to}. */
-    private @Nullable Object[] before = NONE;
+    /** During {@link #ofChanging}, the old values of the reference fields, from {@code oldFrom} to {@code oldTo}. */
+    private @Nullable Object[] oldValues = NONE;
 
-    private int from;
-    private int to;
+    private int oldFrom;
+    private int oldTo;
 
     public FieldSum(WrittenHash hasher, ObjectTable table) {
         super(table.classes(), table);
@@ -55,13 +55,16 @@ public final class FieldSum extends StateWriter {
         }
     }
 
-    /** Returns the sum over the non-final fields. The range of {@code old} has their references before the call. */
+    /**
+     * Returns the sum over the non-final fields. The range of {@code old} has their references before the call. It is
+     * called only for an object in the undo log, never within another sum.
+     */
     public long ofChanging(Saveable object, int howDeep, @Nullable Object[] old, int first, int end) {
         begin(howDeep);
         if (first < end) {
-            before = old;
-            from = first;
-            to = end;
+            oldValues = old;
+            oldFrom = first;
+            oldTo = end;
         }
         try {
             object.reknit$save(this);
@@ -69,8 +72,8 @@ public final class FieldSum extends StateWriter {
         } finally {
             busy = false;
             if (first < end) {
-                before = NONE;
-                to = 0;
+                oldValues = NONE;
+                oldTo = 0;
             }
         }
     }
@@ -80,6 +83,8 @@ public final class FieldSum extends StateWriter {
         sum = 0;
         depth = howDeep;
     }
+
+    // ---- summing values; the inherited putBoolean and putInt call these methods
 
     @Override
     public void putByte(byte value) {
@@ -117,10 +122,13 @@ public final class FieldSum extends StateWriter {
         putLong(value != null && isOldValue(value) ? hasher.ofOld(value) : hasher.of(value, depth));
     }
 
-    /** Returns whether a field held an object before the call, and would hold that very object in a replay too. */
+    /**
+     * Returns whether a field held an object before the call, and would hold that very object in a replay too. That
+     * excludes the objects that recovery may replace with equal copies.
+     */
     private boolean isOldValue(Object value) {
-        for (int i = from; i < to; i++) {
-            if (before[i] == value) {
+        for (int i = oldFrom; i < oldTo; i++) {
+            if (oldValues[i] == value) {
                 return WrittenHash.keepsIdentity(value);
             }
         }

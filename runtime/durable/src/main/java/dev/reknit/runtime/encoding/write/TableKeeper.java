@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The change tracker of an {@link ObjectTable}. Write barriers notify it of the writes that no undo log records, and it
- * forwards them to the table's listener. Any thread may notify it, but the methods that walk objects need the graph's
- * lock.
+ * forwards them to the table's listener. Any thread may notify it.
+ *
+ * <p>It also decides which graphs track an object that is in several: {@link #shareUnmarkedWithin} and {@link
+ * #takeOverReachable} walk the objects for that, and need the graph's lock.
  */
 public final class TableKeeper extends Keeper {
     public final ObjectTable.Listener listener;
@@ -51,7 +53,7 @@ public final class TableKeeper extends Keeper {
     /** Called when code outside of scopes obtains an untracked part; null stands for any part of the holder. */
     @Override
     protected boolean handedOut(Marked holder, @Nullable Object part) {
-        if (part == null && KeyCount.isKept(holder)) {
+        if (part == null && KeyCount.isKept(holder)) { // A concurrent map has handed out its key set.
             addExposedKeySet(holder);
         }
         listener.handedOut(part == null ? holder : part);
@@ -90,8 +92,12 @@ public final class TableKeeper extends Keeper {
         Deque<Object> toVisit = new ArrayDeque<>(List.of(holder));
         while (!toVisit.isEmpty()) {
             table.forEachCompared(toVisit.remove(), each -> {
+                if (each instanceof Marked || !seen.add(each)) {
+                    return;
+                }
                 // The walk ends at an object that is registered already, or its cost would be quadratic.
-                if (!(each instanceof Marked) && seen.add(each) && shareUnmarked(each, holder)) {
+                boolean isNewlyShared = shareUnmarked(each, holder);
+                if (isNewlyShared) {
                     toVisit.add(each);
                 }
             });
@@ -108,7 +114,7 @@ public final class TableKeeper extends Keeper {
                 }
                 reached.accept(next);
             }
-            boolean unused = walk.read();
+            boolean unused = walk.read(); // Advances the walk.
         }
     }
 

@@ -108,10 +108,10 @@ public final class WrittenKeys {
             }
         }
         // Several logged keys may equal the same held key, which is written only once.
-        Set<@Nullable Object> put =
+        Set<@Nullable Object> alreadyPut =
                 byBytes || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = 0; i < keys.length; i++) {
-            if (values[i] != ABSENT && (put == null || put.add(heldKeys[i]))) {
+            if (values[i] != ABSENT && (alreadyPut == null || alreadyPut.add(heldKeys[i]))) {
                 to.between();
                 to.putBoolean(true); // A put; false is a removal.
                 to.putReference(heldKeys[i]);
