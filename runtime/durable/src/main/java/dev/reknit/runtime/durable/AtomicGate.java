@@ -45,11 +45,14 @@ import org.jspecify.annotations.Nullable;
 public final class AtomicGate {
     private final CheckpointGate gate;
 
-    /** The meters in the environment that last called the method. */
-    private volatile @Nullable AtomicCalls calls;
+    /** The method's meters, in the environment that last called it. */
+    private volatile @Nullable AtomicCalls statistics;
 
-    /** Whether a call has committed its own unit, and so has shown which connection pools the method needs. */
-    private volatile boolean hasCommitted;
+    /**
+     * Whether a call has committed its own unit, and so has shown which connection pools the method needs. Until then,
+     * a call reserves connections as a precaution.
+     */
+    private volatile boolean knowsItsPools;
 
     private AtomicGate(CheckpointGate gate) {
         this.gate = gate;
@@ -72,14 +75,14 @@ public final class AtomicGate {
         WorkflowBody.refuse(gate); // Throws only in the body of a workflow.
         AtomicUnit enclosing = AtomicUnit.current();
         if (enclosing == null) {
-            // Stays null unless the thread is in a database transaction.
-            enclosing = TransactionUnit.begin(gate, calls().meters());
+            // Begins a unit only if the thread is in a database transaction.
+            enclosing = TransactionUnit.begin(gate, currentStatistics().meters());
         }
         if (enclosing != null) {
             return openInUnit(self, arguments, enclosing);
         }
         // This is the outermost call, so it creates the unit.
-        AtomicMeters meters = calls().meters();
+        AtomicMeters meters = currentStatistics().meters();
         int sampleWeight = meters.pick();
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
         unit.enter();
@@ -105,14 +108,14 @@ public final class AtomicGate {
     /** Begins a call that locks neither its object nor its arguments, but only the objects that it goes on to call. */
     AtomicCall openUnlocked(@Nullable Object self) {
         AtomicGate detached = new AtomicGate(gate.detachedFrom(self));
-        detached.calls = calls();
-        detached.hasCommitted = true; // Reserves no connection as a precaution, since the database may be down.
+        detached.statistics = currentStatistics();
+        detached.knowsItsPools = true; // Skips the precaution, since the database may be down.
         return detached.open(/* self= */ null, /* arguments= */ null);
     }
 
     private Scope reserveConnectionsAndOpen(
             @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit unit) {
-        PoolOrder.Call call = hasCommitted ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;
+        PoolOrder.Call call = knowsItsPools ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;
         return PoolOrder.open(gate.site(), call, () -> gate.open(self, arguments, unit));
     }
 
@@ -133,13 +136,17 @@ public final class AtomicGate {
         }
     }
 
-    private AtomicCalls calls() {
-        AtomicCalls known = calls;
+    /**
+     * Returns the method's meters in the current environment. On first use there, also makes units hold the leases of
+     * {@code @Locked} methods until they end.
+     */
+    private AtomicCalls currentStatistics() {
+        AtomicCalls known = statistics;
         Environment environment = Environment.current();
         if (known == null || known.environment() != environment) {
             known = AtomicCalls.of(environment, gate.site());
             TransactionUnit.holdLeases(environment);
-            calls = known;
+            statistics = known;
         }
         return known;
     }
@@ -196,7 +203,8 @@ public final class AtomicGate {
                 return;
             }
             try {
-                if (unit.rollBackStatements(outerChangesBefore)) {
+                boolean areRowsRolledBack = unit.rollBackStatements(outerChangesBefore);
+                if (areRowsRolledBack) {
                     scope.failed(failure);
                 } else {
                     unit.failedHalfway(method.gate.site());
@@ -254,8 +262,8 @@ public final class AtomicGate {
             } catch (RolledBackException byTheApplication) {
                 return; // The application has chosen the rollback, so the call returns normally.
             }
-            if (!method.hasCommitted) {
-                method.hasCommitted = true;
+            if (!method.knowsItsPools) {
+                method.knowsItsPools = true;
             }
             if (sampleWeight > 0) {
                 meters.took(Environment.current().clock().nanoTime() - began, sampleWeight);

@@ -54,6 +54,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>At shutdown, {@link #end} may make a last backup, and {@link #close} stops the timer.
  * </ol>
  *
+ * <p>A replicated store has no journal of its own, so each backup reads a temporary <i>copy</i> of its objects ({@link
+ * #ofCopies}). No journal is retained then, and the position and history of a copy are not compared with those of
+ * earlier backups.
+ *
  * <p>The application may request a backup at any time. The monitor {@code targetLock} keeps backups from overlapping.
  *
  * @hidden Internal; not part of the API.
@@ -69,14 +73,10 @@ public final class BackupSchedule {
     private static final String AT_END = "atEnd";
 
     private static final String MAX_RATE = "maxRate";
-    /** The names of all backup properties. */
-    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
+    private static final Set<String> PROPERTY_NAMES = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
     private static final long UNLIMITED_RATE = 0;
-
-    /** The value of {@link #positionAtOpening} once the repository has been used. */
-    private static final long COMPARED = -1;
 
     /** A position that no backup exceeds. */
     private static final long NEVER_EXCEEDED = Long.MAX_VALUE;
@@ -93,7 +93,7 @@ public final class BackupSchedule {
     private final Environment environment;
     private final Supplier<Store> source;
 
-    /** Whether the source creates a new store each time, which must be closed. */
+    /** Whether {@link #source} creates a temporary copy each time, which must be closed. */
     private final boolean backsUpCopies;
 
     private final BackupTarget target;
@@ -113,12 +113,10 @@ public final class BackupSchedule {
 
     private volatile String lastFailure = "";
 
-    /**
-     * The end of the journal when the store was opened. The first use of the repository compares it with the existing
-     * backups, in {@link #protectBackupOfFormerStore}, and then sets it to {@link #COMPARED}. For temporary copies it
-     * starts as {@link #NEVER_EXCEEDED}.
-     */
-    private volatile long positionAtOpening;
+    /** The end of the journal when the store was opened; {@link #NEVER_EXCEEDED} for temporary copies. */
+    private final long positionAtOpening;
+    /** Whether the repository has been opened once, and {@link #protectBackupOfFormerStore} has examined it. */
+    private volatile boolean hasUsedRepository;
 
     private final Instant opened;
 
@@ -202,9 +200,10 @@ public final class BackupSchedule {
             Supplier<Store> source,
             boolean backsUpCopies) {
         Stores stores = Stores.of(environment);
-        StoreSettings settings = stores.part(name, PART, WORDS, loader);
+        StoreSettings settings = stores.part(name, PART, PROPERTY_NAMES, loader);
         if (settings.text(TO, "").isEmpty()) {
-            if (WORDS.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
+            if (PROPERTY_NAMES.stream()
+                    .anyMatch(each -> !settings.text(each, "").isEmpty())) {
                 environment.publish(
                         StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
             }
@@ -225,13 +224,13 @@ public final class BackupSchedule {
     }
 
     /**
-     * Backs up a closed store if its schedule retains the journal, and returns the first position that the next backup
-     * needs: {@code Long.MAX_VALUE} without such a schedule, and 0 if the store is damaged or the backup fails. A
-     * failure is also reported.
+     * Backs up a closed store, which has no running schedule, if its settings retain the journal for backups. Returns
+     * the first position that the next backup needs: {@code Long.MAX_VALUE} without such settings, and 0 if the store
+     * is damaged or the backup fails. A failure is also reported.
      */
     public static long releaseJournal(Folder store, StoreSettings own, @Nullable KeyProvider keys) {
         Environment environment = Environment.current();
-        StoreSettings settings = own.part(PART, WORDS);
+        StoreSettings settings = own.part(PART, PROPERTY_NAMES);
         if (settings.text(TO, "").isEmpty()
                 || settings.duration(EVERY, Duration.ZERO).isZero()) {
             return Long.MAX_VALUE;
@@ -284,8 +283,8 @@ public final class BackupSchedule {
         return backUpUnlessRecent(options, Duration.ZERO);
     }
 
-    /** Returns the newest backup if it is younger than a period, and otherwise makes a new one. */
-    private Backup backUpUnlessRecent(BackupOptions options, Duration period) {
+    /** Returns the newest backup if it is younger than {@code maxAge}, and otherwise makes a new one. */
+    private Backup backUpUnlessRecent(BackupOptions options, Duration maxAge) {
         synchronized (targetLock) {
             try (Store copy = backsUpCopies ? source.get() : null) {
                 Store store = copy == null ? source.get() : copy;
@@ -293,8 +292,9 @@ public final class BackupSchedule {
                 KnownRepository known = new KnownRepository(StoreBackups.files(store), backsUpCopies, target);
                 try (BackupRepository backups =
                         target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id())) {
-                    backups.labelSources(backsUpCopies ? "replica" : ""); // Each copy has a new id.
-                    Backup backup = backUpInRepository(backups, store, known, options, period);
+                    // The repository recognizes a store by its id, unless there is a label. Each copy has a new id.
+                    backups.labelSources(backsUpCopies ? "replica" : "");
+                    Backup backup = backUpInRepository(backups, store, known, options, maxAge);
                     lastFailure = "";
                     return backup;
                 }
@@ -310,20 +310,20 @@ public final class BackupSchedule {
      * Makes a backup in the open repository if one is due, lets the journal up to it be pruned, and applies retention.
      */
     private Backup backUpInRepository(
-            BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration period) {
+            BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration maxAge) {
         List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store))).stream()
                 .filter(each -> !each.backup().isOfReplacedStore())
                 .toList();
         own.forEach(each -> noteIfComplete(each.backup()));
-        if (isRepositoryUnused()) {
+        if (!hasUsedRepository) {
             protectBackupOfFormerStore(backups, store, own);
-            positionAtOpening = COMPARED;
+            hasUsedRepository = true;
         }
-        boolean isDue = own.isEmpty() || !isRecent(newest(own), store, period);
+        boolean isDue = own.isEmpty() || !isRecent(newest(own), store, maxAge);
         Backup backup = isDue ? write(backups, store, options) : newest(own).backup();
         noteIfComplete(backup);
         retainJournalFrom(backup.position() + 1);
-        if (store.failure() == null) {
+        if (store.failure() == null) { // This writes a file, so a failed store is left alone.
             known.remember(backups.id());
         }
         if (isDue && keep != null) {
@@ -343,10 +343,6 @@ public final class BackupSchedule {
         return backups.get(backups.size() - 1);
     }
 
-    private boolean isRepositoryUnused() {
-        return positionAtOpening != COMPARED;
-    }
-
     private void noteIfComplete(Backup backup) {
         if (!backup.hasDamagedStore()) {
             lastCompleteBackup = backup.ended();
@@ -361,7 +357,7 @@ public final class BackupSchedule {
      * @param own the backups of this store; if there are none, those made of the same path on this host are examined
      */
     private void protectBackupOfFormerStore(BackupRepository backups, Store store, List<Details> own) {
-        List<String> hosts = List.of("", SharedFiles.thisHost());
+        List<String> hosts = List.of("", SharedFiles.thisHost()); // Backups of early releases name no host.
         List<Details> candidates = own.isEmpty() ? backupsOfSamePath(backups, store, hosts) : own;
         if (candidates.isEmpty()) {
             return;
@@ -393,12 +389,12 @@ public final class BackupSchedule {
     }
 
     /**
-     * Returns whether a backup makes a new one unnecessary. Besides being younger than the period, it must be a past
-     * state of this store: neither ahead of its journal, nor of another history, as one from before a restore is.
+     * Returns whether a backup makes a new one unnecessary. Besides being younger than {@code maxAge}, it must be a
+     * past state of this store: neither ahead of its journal, nor of another history, as one from before a restore is.
      */
-    private boolean isRecent(Details last, Store store, Duration period) {
+    private boolean isRecent(Details last, Store store, Duration maxAge) {
         Duration age = since(last.backup().ended());
-        if (age.isNegative() || age.compareTo(period) >= 0) {
+        if (age.isNegative() || age.compareTo(maxAge) >= 0) {
             return false;
         }
         return backsUpCopies
@@ -490,10 +486,10 @@ public final class BackupSchedule {
     /** Called at shutdown, after the last checkpoints are written. */
     public void end() {
         isShuttingDown = true;
-        Duration period = maxAgeAtShutdown();
-        if (period != null && !closed) {
+        Duration maxAge = maxAgeAtShutdown();
+        if (maxAge != null && !closed) {
             try {
-                Backup unused = backUpUnlessRecent(BackupOptions.DEFAULTS, period);
+                Backup unused = backUpUnlessRecent(BackupOptions.DEFAULTS, maxAge);
             } catch (RuntimeException failure) {
                 report(failure);
             }
@@ -506,7 +502,7 @@ public final class BackupSchedule {
             return Duration.ZERO;
         }
         // If the application has not run long enough for a scheduled backup, make any overdue backup now.
-        return isRepositoryUnused() ? every : null;
+        return hasUsedRepository ? null : every;
     }
 
     /** Called before the store is closed. Waits for a running backup. */

@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.format.MissingCheckpoint;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -26,8 +27,10 @@ import java.util.stream.Stream;
  */
 public final class LostObjects {
     private final Store store;
-    private final StoreIndex index;
+    private final StoreIndex storeIndex;
+    /** The journal's list of each object's checkpoint files. */
     private final CheckpointDirectory directory;
+    /** The checkpoint files that exist. */
     private final CheckpointIndex checkpointIndex;
 
     /** The identities that renamed objects had before. Their data now belongs to the new identities. */
@@ -37,9 +40,9 @@ public final class LostObjects {
 
     private LostObjects(Store store) {
         this.store = store;
-        index = new StoreIndex(store).build(file -> {}, (position, type, data) -> {});
-        directory = index.directory();
-        checkpointIndex = index.files();
+        storeIndex = new StoreIndex(store).build(file -> {}, (position, type, data) -> {});
+        directory = storeIndex.directory();
+        checkpointIndex = storeIndex.files();
         directory
                 .all()
                 .forEach((identity, entry) -> entry.formerNames().forEach(former -> {
@@ -47,7 +50,7 @@ public final class LostObjects {
                     // The checkpoints under a former class name belong to the renamed object.
                     checkpointIndex.pass(identity.named(former), identity);
                 }));
-        missing = index.missingCheckpoints();
+        missing = storeIndex.missingCheckpoints();
     }
 
     /**
@@ -64,16 +67,16 @@ public final class LostObjects {
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
      */
     public static Findings findings(Store store) {
-        LostObjects all = new LostObjects(store);
-        List<Flaw> missingPacks = all.index.finder().missing();
+        LostObjects scan = new LostObjects(store);
+        List<Flaw> missingPacks = scan.storeIndex.finder().missing();
         if (!missingPacks.isEmpty()) { // Without all packs, it is unknown which files an object needs.
             return new Findings(missingPacks, List.of());
         }
         List<Flaw> flaws = Stream.concat(
-                        all.index.finder().lostBlocks().stream(),
-                        all.missing.stream().map(MissingCheckpoint::flaw))
+                        scan.storeIndex.finder().lostBlocks().stream(),
+                        scan.missing.stream().map(MissingCheckpoint::flaw))
                 .toList();
-        return new Findings(flaws, all.find());
+        return new Findings(flaws, scan.find());
     }
 
     /**
@@ -93,12 +96,12 @@ public final class LostObjects {
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
      */
     public static void giveUp(Store store, List<Identity> lost) {
-        LostObjects all = new LostObjects(store);
-        all.remove(lost);
+        LostObjects scan = new LostObjects(store);
+        scan.remove(lost);
         Set<Identity> owners = new LinkedHashSet<>();
-        all.missing.forEach(each -> owners.add(each.owner()));
+        scan.missing.forEach(each -> owners.add(each.owner()));
         owners.removeAll(lost);
-        owners.forEach(all::forgetMissingCheckpoints);
+        owners.forEach(scan::forgetMissingCheckpoints);
     }
 
     /** Deletes the checkpoints that build on a missing one, since they are unusable and would keep referring to it. */
@@ -111,7 +114,7 @@ public final class LostObjects {
                 left.add(each);
             }
         }
-        // The directory is the journal's list of each object's checkpoints.
+        // List only the remaining files. The object keeps its number, which is needed only for a new entry.
         store.awaitDurable(directory.enter(store, owner, /* number= */ 0, left));
     }
 
@@ -131,10 +134,10 @@ public final class LostObjects {
 
     /** Logs the removal of an object under its current and former names, and returns the record's position. */
     private long appendTombstone(Identity identity) {
-        long number = index.source(identity, index.leases().current()).number();
+        long number = storeIndex.source(identity, packs()).number();
         Map<Identity, Set<Long>> names = new LinkedHashMap<>();
         names.put(identity, number == 0 ? Set.of() : Set.of(number));
-        index.resolver().aliases(identity).forEach(each -> names.put(each, Set.of()));
+        storeIndex.resolver().aliases(identity).forEach(each -> names.put(each, Set.of()));
         return directory.giveUp(store, names, /* erases= */ false);
     }
 
@@ -145,11 +148,11 @@ public final class LostObjects {
     private List<Identity> find() {
         Set<Identity> needFiles = new LinkedHashSet<>(directory.all().keySet());
         // Only damage can leave an object declared in the log without a creation record, files or an entry in a pack.
-        if (index.access() != null && !index.access().lostRecords().isEmpty()) {
-            index.log().names((name, key) -> needFiles.add(new Identity(name, key)));
+        if (storeIndex.access() != null && !storeIndex.access().lostRecords().isEmpty()) {
+            storeIndex.log().names((name, key) -> needFiles.add(new Identity(name, key)));
             needFiles.removeAll(formerIdentities);
         }
-        index.leases().current().forEachIntact(each -> {
+        packs().forEachIntact(each -> {
             if (!each.isSelfContained() && !formerIdentities.contains(each.identity())) {
                 needFiles.add(each.identity());
             }
@@ -157,14 +160,19 @@ public final class LostObjects {
         return needFiles.stream().filter(this::isLost).toList();
     }
 
+    private Packs packs() {
+        return storeIndex.leases().current();
+    }
+
     private boolean isLost(Identity identity) {
         ObjectSource source;
         try {
-            source = index.source(identity, index.leases().current());
+            source = storeIndex.source(identity, packs());
         } catch (StoreCorruptException damagedBlock) {
             // Verification reports the damaged pack, and repairing the pack shows whether the object is lost.
             return false;
         }
+        // Choose the base as a recovery would: the newest chain of intact files, or else the pack or the journal.
         return !source.isRecoverableFrom(source.base(source::isIntact));
     }
 }

@@ -96,7 +96,8 @@ public final class ReadGate {
     }
 
     /**
-     * Returns a method that a class declares with neither a scope nor a gate; null if there is none.
+     * Returns a method that a class declares with neither a scope nor a gate; null if there is none. Such a method
+     * could read an outdated state, so its class can be neither replicated nor shared.
      *
      * @hidden Internal; not part of the API.
      */
@@ -111,9 +112,9 @@ public final class ReadGate {
                     && !LOCAL_NAMES.contains(method.getName())
                     && !method.getName().startsWith(GuardedMethod.BODY_PREFIX);
             // If a method has a scope, the weaver has moved its body to a method with this name.
-            String body = GuardedMethod.BODY_PREFIX + method.getName();
+            String bodyName = GuardedMethod.BODY_PREFIX + method.getName();
             if (needsScope
-                    && methods.stream().noneMatch(other -> other.getName().equals(body))) {
+                    && methods.stream().noneMatch(other -> other.getName().equals(bodyName))) {
                 return method;
             }
         }
@@ -126,20 +127,20 @@ public final class ReadGate {
      */
     public boolean hasToAsk(Object self) {
         MovableObject movable = isSwitchedOn ? MovableObject.of(self) : null;
-        if (movable != null) {
+        if (movable != null) { // In a shared store, the outermost read has to update the object.
             return !movable.isUsedByThisThread();
         }
         EarlyReads.reading(self, ReadGate.class);
-        return isSwitchedOn && isCalledFromOutside(self);
+        return isSwitchedOn && isOutermostReadOfReplica(self);
     }
 
-    private static boolean isCalledFromOutside(Object self) {
+    private static boolean isOutermostReadOfReplica(Object self) {
         InstanceLock lock = InstanceLock.of(self);
         return lock.listener() instanceof JournalOwner owner
                 && owner.isReplicated()
-                && owner.isOf(self)
-                && !lock.isHeldByCurrentThread()
-                && READ.get() != self;
+                && owner.isOf(self) // It is no field-by-field copy, which shares the lock.
+                && !lock.isHeldByCurrentThread() // No call on the object encloses the read.
+                && READ.get() != self; // Nor does another read.
     }
 
     /**
@@ -177,16 +178,18 @@ public final class ReadGate {
         return result;
     }
 
+    /** Links the method with a name and descriptor. If the weaver has moved its body, the name has the body prefix. */
     private Reader find(String method) throws ReflectiveOperationException {
         Class<?> owner = lookup.lookupClass();
-        String body = method.substring(0, method.lastIndexOf('('));
-        String descriptor = method.substring(body.length());
-        String name =
-                body.startsWith(GuardedMethod.BODY_PREFIX) ? body.substring(GuardedMethod.BODY_PREFIX.length()) : body;
+        String bodyName = method.substring(0, method.lastIndexOf('('));
+        String descriptor = method.substring(bodyName.length());
+        String declaredName = bodyName.startsWith(GuardedMethod.BODY_PREFIX)
+                ? bodyName.substring(GuardedMethod.BODY_PREFIX.length())
+                : bodyName;
         MethodType type = MethodType.fromMethodDescriptorString(descriptor, owner.getClassLoader());
         return new Reader(
-                CheckpointGate.ofAttempts(lookup, name, descriptor, /* withArguments= */ false),
-                lookup.findSpecial(owner, body, type, owner)
+                CheckpointGate.ofAttempts(lookup, declaredName, descriptor, /* withArguments= */ false),
+                lookup.findSpecial(owner, bodyName, type, owner)
                         .asFixedArity()
                         .asType(MethodType.genericMethodType(type.parameterCount() + 1))
                         .asSpreader(Object[].class, type.parameterCount()));

@@ -47,8 +47,8 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Returns the hash of a saved state. The hashes of two states are not comparable if their final fields have
-     * different values.
+     * Returns the hash of a saved state. Two such hashes are comparable only if they list the same classes. The values
+     * of final fields count as one more class, so states in which they differ are not comparable.
      */
     public static StateHash hash(byte[] state) {
         ReplicaImage image = ReplicaImage.read(state);
@@ -102,18 +102,18 @@ public final class ReplicaCheckpoints implements AutoCloseable {
             throw new IllegalArgumentException(object.identity() + " can only be recovered by its class");
         }
         EncodedRecords records = new EncodedRecords();
-        List<TimedCall> later = new ArrayList<>();
+        List<TimedCall> pendingCalls = new ArrayList<>();
         PackedObject.Image image = object.image();
         if (image != null) {
             image.forEach((type, bytes) -> records.record(type, bytes, bytes.length));
-            return saved(image.hash(), image.root(), records, later);
+            return saved(image.hash(), image.root(), records, pendingCalls);
         }
         List<StoredCheckpoint> chain = Objects.requireNonNull(chain(object.identity()));
         for (StoredCheckpoint each : chain) {
             store.storage().readSnapshot(each.snapshot(), (number, type, data) -> {
                 if (type == CALL) {
                     long millis = data.getLong();
-                    later.add(new TimedCall(/* index= */ 0, millis, takeRemaining(data)));
+                    pendingCalls.add(new TimedCall(/* index= */ 0, millis, takeRemaining(data)));
                     return;
                 }
                 byte[] bytes = takeRemaining(data);
@@ -123,7 +123,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
             });
         }
         CheckpointHeader newest = chain.get(chain.size() - 1).header();
-        return saved(newest.hash(), newest.root(), records, later);
+        return saved(newest.hash(), newest.root(), records, pendingCalls);
     }
 
     private static byte[] takeRemaining(ByteBuffer data) {
@@ -133,13 +133,16 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     }
 
     /** Merges the records, since a member of the cluster may run a release that cannot read edits. */
-    private static Saved saved(long hash, long root, EncodedRecords records, List<TimedCall> later) {
+    private static Saved saved(long hash, long root, EncodedRecords records, List<TimedCall> pendingCalls) {
         GraphMerge merge = new GraphMerge();
         records.forEach(merge::record);
         EncodedRecords merged = new EncodedRecords();
         merge.keep(root);
         merge.writeWithoutRevisions(merged);
-        return new Saved(new ReplicaImage(hash, root, merged, FieldNotes.NONE, new byte[0]).bytes(), 0, later);
+        return new Saved(
+                new ReplicaImage(hash, root, merged, FieldNotes.NONE, new byte[0]).bytes(),
+                /* index= */ 0,
+                pendingCalls);
     }
 
     /** Returns the source from which an object is read. No lease is needed, since nothing compacts this store. */
@@ -150,7 +153,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     /** Merges an object's files and journal records in memory, as a compaction would. */
     private PackedObject compact(Identity identity) {
         return new ObjectCompaction(identity, source(identity), store.storage().durable(), /* isPassive= */ true)
-                .run(Long.MAX_VALUE, /* copiesFile= */ false);
+                .run(/* maxFileBytes= */ Long.MAX_VALUE, /* copiesFile= */ false);
     }
 
     /** Returns whether an object has a state, no unmerged commands, and no undecided transaction. */
@@ -171,16 +174,18 @@ public final class ReplicaCheckpoints implements AutoCloseable {
 
     /** Returns a hash of an object's identity and data. Copying, opening and compacting the store do not change it. */
     public long fingerprint(Member object) {
-        long hash = Digest.mix(Digest.of(object.name()), Digest.of(object.key()));
+        long ofIdentity = Digest.mix(Digest.of(object.name()), Digest.of(object.key()));
         PackedObject compacted = compact(identity(object));
         if (isReadable(compacted)) {
             Saved saved = read(compacted);
             return Digest.mix(
-                    Digest.mix(hash, hash(saved.state()).value()), saved.later().size());
+                    Digest.mix(ofIdentity, hash(saved.state()).value()),
+                    saved.later().size());
         }
+        // There is no state to hash, so the last unmerged record stands for the data.
         List<PackedObject.Carried> records = compacted.records();
         return Digest.mix(
-                hash,
+                ofIdentity,
                 records.isEmpty() ? 0 : records.get(records.size() - 1).data().hashCode());
     }
 

@@ -30,20 +30,24 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class ReplicaStandIns {
-    private final String name;
+    private final String storeName;
     private final ReplicatedStore store;
     private final @Nullable ClassLoader loader;
     private final Environment environment;
 
-    /** The durable class for each object name; empty if the class loader has no such class. */
+    /** The durable class for each object name. Absent until it is looked up; empty if there is no such class. */
     private final Map<String, Optional<DurableClass>> classes = new ConcurrentHashMap<>();
 
-    /** For each object name, a function from the key's text to a new instance; empty if stand-ins must not be used. */
+    /**
+     * For each object name, the factory of stand-ins. Absent until {@link #findClass} has tried one; empty if that
+     * trial has shown that stand-ins must not be used.
+     */
     private final Map<String, Optional<StandInFactories.Factory>> factories = new ConcurrentHashMap<>();
 
     /** Creates the stand-ins of a store. The loader finds classes that the application has not used yet. */
-    public ReplicaStandIns(String name, ReplicatedStore store, @Nullable ClassLoader loader, Environment environment) {
-        this.name = name;
+    public ReplicaStandIns(
+            String storeName, ReplicatedStore store, @Nullable ClassLoader loader, Environment environment) {
+        this.storeName = storeName;
         this.store = store;
         this.loader = loader;
         this.environment = environment;
@@ -53,17 +57,18 @@ public final class ReplicaStandIns {
     public void learn(Replica replica) {
         if (replica instanceof ReplicatedObject object) {
             Optional<DurableClass> before = classes.put(object.type().name(), Optional.of(object.type()));
-            if (before != null
+            boolean wasAnotherClass = before != null
                     && before.isPresent()
-                    && before.get().type() != object.type().type()) {
-                factories.remove(object.type().name());
+                    && before.get().type() != object.type().type();
+            if (wasAnotherClass) {
+                factories.remove(object.type().name()); // It constructs instances of that class.
             }
         }
     }
 
     /**
-     * Initializes the class of an object and tries to construct one stand-in, unless this was already done. May wait
-     * for the store.
+     * Finds out whether an object can have stand-ins, unless that is known: initializes its class, and constructs a
+     * trial stand-in from the state. May wait for the store.
      */
     public void findClass(Member object, byte[] state) {
         if (factories.containsKey(object.name())) {
@@ -76,7 +81,7 @@ public final class ReplicaStandIns {
             classes.getOrDefault(object.name(), Optional.empty())
                     .map(type -> StandInFactories.of(Durables.of(environment), type))
                     .ifPresent(factory -> {
-                        // Accept the factory only if a trial shows that it uses no other durable object.
+                        // The trial only has to show that the factory uses no other durable object.
                         StandIn trial = standIn(object);
                         var unused =
                                 trial.replay(() -> factory.construct(object.key()), new Saved(state, 0, List.of()));
@@ -96,7 +101,7 @@ public final class ReplicaStandIns {
             image.records().forEach(tree::record);
             Class<?> type = Class.forName(((StateNode.Fields) tree.node(image.root())).type(), false, loader);
             return Optional.ofNullable(type.getAnnotation(Checkpointed.class))
-                    .filter(annotation -> annotation.store().equals(name))
+                    .filter(annotation -> annotation.store().equals(storeName))
                     .map(any -> DurableGate.type(type))
                     .filter(durable -> durable.name().equals(object.name()));
         } catch (ClassNotFoundException | LinkageError | RuntimeException notHere) {

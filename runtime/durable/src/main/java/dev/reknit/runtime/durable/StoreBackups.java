@@ -40,14 +40,14 @@ public final class StoreBackups {
     }
 
     /**
-     * A moment in the history of a store, given as a time or a position.
+     * A moment in the history of a store, given as a time, a position, or the end of a backup, which has both.
      *
-     * @param time includes all calls that had returned by then, and none that began later; {@link Instant#MAX} for a
-     *     position
-     * @param position the last included journal position; {@link Long#MAX_VALUE} for a time
+     * @param time includes all calls that had returned by then, and none that began later; {@link Instant#MAX} if only
+     *     the position counts
+     * @param position the last included journal position; {@link Long#MAX_VALUE} if only the time counts
      */
     public record Moment(Instant time, long position) {
-        /** Returns the moment at which a backup ended. Unlike other moments, it has both a time and a position. */
+        /** Returns the moment at which a backup ended. */
         public static Moment of(Backup backup) {
             return new Moment(backup.ended(), backup.position());
         }

@@ -280,14 +280,15 @@ public final class StoreRestore {
     public long all(Moment moment, Folder target) {
         try {
             // The store that is replaced, and its intact journal if it is recognized as the store that was backed up.
-            Folder former = findReplacedStore(target);
+            Folder replaced = findReplacedStore(target);
             SourceCopies copies = new SourceCopies(backups, source);
-            JournalCopy own = former == null ? null : copies.inFolder(former);
+            JournalCopy ownJournal = replaced == null ? null : copies.inFolder(replaced);
             // The journals that may continue the backups.
             List<JournalCopy> atSite = copies.atSite(siteJournals);
-            List<JournalCopy> others = former == null || own == null ? atSite : copies.join(former, own, atSite);
+            List<JournalCopy> continuations =
+                    replaced == null || ownJournal == null ? atSite : copies.join(replaced, ownJournal, atSite);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
-            try (Archive archive = search.until(others, declaredHistory)) {
+            try (Archive archive = search.until(continuations, declaredHistory)) {
                 // If the archive has nothing beyond one backup, that is restored as it is, without a timeline.
                 Backup onlyBackup = archive.onlyBackup();
                 Timeline timeline =
@@ -295,13 +296,13 @@ public final class StoreRestore {
                 reachedOnly = earlyEnd(archive, timeline);
                 boolean endsBeforeMoment = reachedOnly != null;
                 // The replaced store may have the missing calls, unless its history began only after the moment.
-                if (endsBeforeMoment && former != null && (own == null || search.hasBegun(own))) {
-                    refuseToDiscard(former, own, archive);
+                if (endsBeforeMoment && replaced != null && (ownJournal == null || search.hasBegun(ownJournal))) {
+                    refuseToDiscard(replaced, ownJournal, archive);
                 }
                 if (timeline == null) {
                     return restoreFromBackup(Objects.requireNonNull(onlyBackup), target, asOf(moment, reachedOnly));
                 }
-                boolean mayReadTarget = own != null && rehearsedStore == null;
+                boolean mayReadTarget = ownJournal != null && rehearsedStore == null;
                 return restoreFromTimeline(archive, timeline, target, mayReadTarget);
             }
         } catch (IOException e) {
@@ -336,11 +337,11 @@ public final class StoreRestore {
     }
 
     /** Refuses to replace a store that may have calls before the moment, which the restore could not reach. */
-    private void refuseToDiscard(Folder former, @Nullable JournalCopy own, Archive archive) {
-        boolean isDamaged = own != null && !own.asOf().equals(AS_OF_COMPLETE);
-        if (isDamaged || StoreView.of(former, null).durable() > archive.view().durable()) {
+    private void refuseToDiscard(Folder replaced, @Nullable JournalCopy ownJournal, Archive archive) {
+        boolean isDamaged = ownJournal != null && !ownJournal.asOf().equals(AS_OF_COMPLETE);
+        if (isDamaged || StoreView.of(replaced, null).durable() > archive.view().durable()) {
             throw new StoreException(
-                    "The backups reach only " + reachedOnly + ", and the store in " + former
+                    "The backups reach only " + reachedOnly + ", and the store in " + replaced
                             + " has later records that cannot be joined to them, and would be lost. "
                             + (isDamaged
                                     ? "Repair it first, with reknit repair --from"

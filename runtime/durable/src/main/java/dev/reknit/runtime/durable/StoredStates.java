@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoredStates {
+    /** The highest position to include, since the timeline places undecided commits at {@code Long.MAX_VALUE}. */
+    private static final long BEFORE_UNDECIDED = Long.MAX_VALUE - 1;
+
     private final Instant time;
     private final Timeline timeline;
     private final long last; // The last journal position to include.
@@ -78,8 +81,8 @@ public final class StoredStates {
         this.time = time;
         this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
         // If the moment reaches the end of the log, do not stop there: a damaged log may end before the newest file.
-        // Long.MAX_VALUE is excluded, because that position stands for undecided commits.
-        this.last = timeline.last() < store.durable() ? timeline.last() : Math.min(position, Long.MAX_VALUE - 1);
+        boolean endsWithinLog = timeline.last() < store.durable();
+        this.last = endsWithinLog ? timeline.last() : Math.min(position, BEFORE_UNDECIDED);
     }
 
     /**
@@ -153,12 +156,16 @@ public final class StoredStates {
         return gaps;
     }
 
+    /**
+     * Follows the logged states of an object, and notes the first redo record whose base was not reached. Only a redo
+     * record, which occupies one position, is reported; a longer logged checkpoint is just skipped.
+     */
     private static void addGap(Recipe recipe, Map<Identity, Long> gaps) {
         long reached = recipe.base().position();
         for (ObjectHistory.Logged each : recipe.logged()) {
             if (RecoveryRule.Step.of(each.base(), reached) != RecoveryRule.Step.GAP) {
                 reached = each.last();
-            } else if (each.first() == each.last()) { // A redo record occupies one position.
+            } else if (each.first() == each.last()) {
                 gaps.putIfAbsent(recipe.object().identity(), each.last());
             }
         }
@@ -179,7 +186,15 @@ public final class StoredStates {
     private static StoredState decode(Identity identity, Recipe recipe, PastState past) {
         CheckpointHeader header = past.header();
         if (header == null || !recipe.isKnown()) {
-            return new StoredState(identity, /* tree= */ null, 0, 0, 0, 0, pendingCommands(past), recipe.isKnown());
+            return new StoredState(
+                    identity,
+                    /* tree= */ null,
+                    /* root= */ 0,
+                    /* position= */ 0,
+                    /* checkpoint= */ 0,
+                    /* commits= */ 0,
+                    pendingCommands(past),
+                    recipe.isKnown());
         }
         StateTree tree = new StateTree();
         readValues(past, tree::record);
@@ -191,7 +206,7 @@ public final class StoredStates {
                 recipe.position(),
                 file == null ? 0 : file.number(),
                 recipe.logged().size(),
-                pendingCommands(past) + past.clusterCalls(),
+                pendingCommands(past) + past.clusterCalls(), // A cluster's calls are stored with a state.
                 /* isRetained= */ true);
     }
 

@@ -26,15 +26,19 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     /** The maximum length of an encoded number, in bytes. */
     public static final int NUMBER_BYTES = 10;
 
+    /** The count of numbers that {@link #putHead} (4) and {@link #putSection} (5) write. */
+    private static final int HEAD_AND_SECTION_NUMBERS = 4 + 5;
+
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /**
-     * The changes of one object.
+     * The changes of one object. A section has one of three forms. With a root, it contains the changes. Without a root
+     * but with a base, they were too large, and are in {@linkplain #spilledAt earlier records} that end at the base.
+     * With neither, they were erased.
      *
      * @param object the object's id in the journal
-     * @param root the object's number among its own parts; 0 if the changes were erased, or were too large and are in
-     *     {@linkplain #spilledAt earlier records}
-     * @param base the position of the state that the changes apply to; 0 if the changes are the whole state
+     * @param root the object's number among its own parts; 0 for none
+     * @param base with a root, the position of the state that the changes apply to, or 0 if they are the whole state
      * @param hash the hash of the calls that the object has logged as commands
      */
     public record Section(long object, long root, long base, long hash, ByteBuffer data) {
@@ -94,8 +98,9 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     }
 
     /**
-     * Returns the data of a record without the changes of deleted objects. Returns null if the record has no such
-     * changes, and an empty buffer if it has no other changes.
+     * Returns the data of a record without the changes of deleted objects.
+     *
+     * @return null if the record can stay as it is; an empty buffer if nothing of it remains
      */
     public static @Nullable ByteBuffer erase(ByteBuffer data, LongPredicate isDeleted) {
         CommitRecord record = read(data);
@@ -122,7 +127,8 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     /** Returns the data of this record with only one section, and without arguments. */
     public ByteBuffer only(Section section) {
         byte[] method = method().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer to = ByteBuffer.allocate(9 * NUMBER_BYTES + method.length + section.data.remaining());
+        ByteBuffer to =
+                ByteBuffer.allocate(HEAD_AND_SECTION_NUMBERS * NUMBER_BYTES + method.length + section.data.remaining());
         putHead(to, flags, millis, method, 1);
         putSection(to, section.object, section.root, section.base, section.hash, section.data.remaining());
         return to.put(section.data.duplicate()).flip();
@@ -133,7 +139,8 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         int parameters = method.indexOf('(');
         String name = parameters < 0 ? method : method.substring(0, parameters);
         // Drop the enclosing classes. A '$' at the very end of the class name is not a separator.
-        int outer = name.lastIndexOf('$', name.lastIndexOf('.') - 2);
+        int lastCharOfClass = name.lastIndexOf('.') - 1;
+        int outer = name.lastIndexOf('$', lastCharOfClass - 1);
         return name.substring(outer + 1).getBytes(StandardCharsets.UTF_8);
     }
 

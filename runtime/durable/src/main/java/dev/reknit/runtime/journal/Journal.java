@@ -344,10 +344,10 @@ public final class Journal {
      * @throws StoreException if the store has failed
      */
     public void prepare(JournaledMethod method, JournalOwner owner, UndoLog log) {
-        CommandBuffers call = buffers();
-        call.identities.begin(owner, log);
-        call.arguments.end(call.identities);
-        int length = Entry.BYTES + RecordType.SECRET_BYTES + call.identities.length() + call.arguments.length();
+        CommandBuffers reused = buffers();
+        reused.identities.begin(owner, log);
+        reused.arguments.end(reused.identities);
+        int length = Entry.BYTES + RecordType.SECRET_BYTES + reused.identities.length() + reused.arguments.length();
         if (length > objectLog.maxRecordBytes()) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
@@ -358,7 +358,8 @@ public final class Journal {
         }
         objectLog.checkWritable(method);
         // An entry refers to its method and classes by index, so a declaration must have introduced all of them.
-        if (declaredClasses() != call.arguments.classes()) {
+        int declaredClasses = refreshDeclaredClassCount();
+        if (declaredClasses != reused.arguments.classes()) {
             try {
                 declare();
             } catch (StoreException unwritten) {
@@ -369,8 +370,8 @@ public final class Journal {
 
     /** Returns the objects reachable from the arguments of the prepared call, except the parts of the state. */
     public List<Object> given() {
-        CommandBuffers call = buffers();
-        return call.identities.without(call.arguments.objects());
+        CommandBuffers reused = buffers();
+        return reused.identities.without(reused.arguments.objects());
     }
 
     /** Returns the digest of the call that returned last. */
@@ -384,7 +385,7 @@ public final class Journal {
      * @throws StoreException if the entry was not appended; the caller rolls the call back
      */
     public long append(JournaledMethod method, RecordedInputs callInputs) {
-        CommandBuffers call = buffers();
+        CommandBuffers reused = buffers();
         try {
             Region usedRegion = callInputs.regionIfAsked();
             // A replay takes the time zone and locales from the last declaration.
@@ -393,17 +394,17 @@ public final class Journal {
                 declare();
             }
             Entry.write(
-                    call.arguments.entry(),
+                    reused.arguments.entry(),
                     number(),
                     method.number(),
                     callInputs,
                     hash(),
-                    call.done.after(),
-                    call.done.collections());
+                    reused.done.after(),
+                    reused.done.collections());
             UuidSecret secret = callInputs.secretIfUsed();
             RecordWriter record =
-                    secret == null ? call.writeCall : to -> call.arguments.writeTo(to, secret, call.identities);
-            return objectLog.append(RecordType.RETURNED, record, call.noteCall);
+                    secret == null ? reused.writeCall : to -> reused.arguments.writeTo(to, secret, reused.identities);
+            return objectLog.append(RecordType.RETURNED, record, reused.noteCall);
         } catch (StoreException unwritten) {
             throw objectLog.notMade(method, unwritten);
         }
@@ -438,25 +439,25 @@ public final class Journal {
     }
 
     /** Appends a record that cancels the one at a position, and returns its own position. */
-    public long abort(long entry) {
-        return objectLog.abort(entry);
+    public long abort(long target) {
+        return objectLog.abort(target);
     }
 
     /** Appends a declaration with the methods, the region, and the argument classes that are not yet declared. */
     private void declare() {
-        CommandBuffers call = buffers();
-        int known = declaredClasses();
+        CommandBuffers reused = buffers();
+        int known = refreshDeclaredClassCount();
         objectLog.declare(
                 Declaration.of(number(), /* isAnew= */ known == UNDECLARED, name, key, methods, region),
-                call.arguments.describe(Math.max(known, 0)));
-        declaredClassCount = call.arguments.classes();
+                reused.arguments.describe(Math.max(known, 0)));
+        declaredClassCount = reused.arguments.classes();
     }
 
     /**
      * Returns the number of declared classes. First resets it if a state was saved since the last declaration,
      * because a replay starts after that state and would miss the declaration.
      */
-    private int declaredClasses() {
+    private int refreshDeclaredClassCount() {
         if (objectLog.takeNeedsMethodDeclaration()) {
             declaredClassCount = UNDECLARED;
         }

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The journaled methods of a class, including the inherited ones. Not modified once it is in use.
  *
+ * <p>The journal identifies a method by its name and version. An overridden method can still be called through {@code
+ * super}, so it needs a name of its own. {@link JournaledMethod} gives it one prefix {@code super.} for each method
+ * that overrides it.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class JournaledMethods {
@@ -40,17 +44,18 @@ public final class JournaledMethods {
      */
     public static JournaledMethods of(MethodHandles.Lookup lookup) {
         JournaledMethods found = new JournaledMethods(lookup);
-        Map<String, Integer> overrides = new HashMap<>();
-        Set<String> bridged = new HashSet<>();
+        // Subclasses come first, so these two describe the classes below the current one.
+        Map<String, Integer> countBySignature = new HashMap<>();
+        Set<String> bridgeSignatures = new HashSet<>();
         for (Class<?> each = lookup.lookupClass(); each != null && each != Object.class; each = each.getSuperclass()) {
             for (Method method : sorted(each)) {
-                int inSubclasses = overrides.merge(signature(method), 1, Integer::sum) - 1;
+                int inSubclasses = countBySignature.merge(signature(method), 1, Integer::sum) - 1;
                 int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : inSubclasses;
-                found.add(method, overridden, bridged.contains(signature(method)), lookup);
+                found.add(method, overridden, bridgeSignatures.contains(signature(method)), lookup);
             }
             for (Method method : each.getDeclaredMethods()) {
                 if (method.isBridge()) {
-                    bridged.add(signature(method));
+                    bridgeSignatures.add(signature(method));
                 }
             }
         }
@@ -98,7 +103,7 @@ public final class JournaledMethods {
         MethodHandle call = handle(method, lookup);
         JournaledMethod described =
                 JournaledMethod.of(methods.size(), method, type, overridden, call, /* added= */ false);
-        // Such an override has taken the name. Prefix it with "super." until it is unique.
+        // An override with other parameter types was not counted, but has taken the name. Count it now.
         for (int more = 1; bridged && byNameAndVersion.containsKey(described.entry()); more++) {
             described = JournaledMethod.of(methods.size(), method, type, overridden + more, call, /* added= */ false);
         }
@@ -141,7 +146,8 @@ public final class JournaledMethods {
         Class<?> owner = method.getDeclaringClass();
         Class<?>[] parameters = method.getParameterTypes();
         try {
-            // Only tests for such a split: this lookup throws if the weaver has made none.
+            // A split method has its original body under the innermost prefix; otherwise this lookup throws. The
+            // wrapper that journals that body has the body prefix.
             Method unused = owner.getDeclaredMethod(GuardedMethod.INNERMOST_PREFIX + method.getName(), parameters);
             return owner.getDeclaredMethod(GuardedMethod.BODY_PREFIX + method.getName(), parameters);
         } catch (NoSuchMethodException none) {
@@ -150,8 +156,8 @@ public final class JournaledMethods {
     }
 
     /**
-     * Creates a gate whose scopes roll back several journaled calls at once. The class must have at least one journaled
-     * method.
+     * Creates a gate whose scopes roll back several journaled calls at once. A gate belongs to a method, so this one
+     * borrows the first journaled method, which must exist.
      */
     public CheckpointGate enclosingGate() {
         Method method = methods.get(0).method();

@@ -45,7 +45,7 @@ public final class LogIndex implements RecordReader {
     private final Map<Long, LoggedObject> objects = new ConcurrentHashMap<>();
 
     /** The number of each object whose name and key are known. */
-    private final Map<Named, Long> numbers = new ConcurrentHashMap<>();
+    private final Map<Named, Long> numbersByName = new ConcurrentHashMap<>();
 
     /** The position of the last record of a clean shutdown; 0 if there is none. */
     private volatile long lastCleanShutdown;
@@ -55,7 +55,7 @@ public final class LogIndex implements RecordReader {
     /** Reads and caches the records of single objects for their recovery. */
     private final ObjectRecords records = new ObjectRecords();
 
-    /** The keys of {@link #numbers}, in order. Null until a page of them is requested. */
+    /** The keys of {@link #numbersByName}, in order. Null until a page of them is requested. */
     @GuardedBy("this")
     private @Nullable NavigableSet<Named> sortedNames;
 
@@ -64,9 +64,12 @@ public final class LogIndex implements RecordReader {
     private String lastName = "";
 
     /** The positions of the tombstones that are not yet in a pack. */
-    private final Map<Named, Long> removed = new ConcurrentHashMap<>();
+    private final Map<Named, Long> tombstones = new ConcurrentHashMap<>();
 
-    /** The objects that a committed transaction removes and that have no tombstone yet, with their last checkpoints. */
+    /**
+     * Maps the number of each object whose removal is pending to the position of the changes that the removing
+     * transaction has logged for it.
+     */
     private final Map<Long, Long> pendingRemovals = new ConcurrentHashMap<>();
 
     /** The name and key of an object. */
@@ -105,7 +108,7 @@ public final class LogIndex implements RecordReader {
         read(JournalRecord.read(position, type, data));
     }
 
-    /** Adds the next record to the index. */
+    /** Adds the next record of the journal to the index. */
     @SuppressWarnings("exports") // Only this module calls it.
     public void read(JournalRecord record) {
         long position = record.position();
@@ -161,14 +164,14 @@ public final class LogIndex implements RecordReader {
 
     @GuardedBy("this")
     private void putName(Named named, long number) {
-        if (numbers.put(named, number) == null && sortedNames != null) {
+        if (numbersByName.put(named, number) == null && sortedNames != null) {
             sortedNames.add(named);
         }
     }
 
     @GuardedBy("this")
     private void removeName(Named named, long number) {
-        if (numbers.remove(named, number) && sortedNames != null) {
+        if (numbersByName.remove(named, number) && sortedNames != null) {
             sortedNames.remove(named);
         }
     }
@@ -184,23 +187,23 @@ public final class LogIndex implements RecordReader {
 
     /** As {@link #findOrName}, for a pack's entry. An object that was removed meanwhile stays out of the index. */
     public synchronized LoggedObject findPacked(long number, Named named, long packedUpTo) {
-        return removed.getOrDefault(named, 0L) > packedUpTo
+        return tombstones.getOrDefault(named, 0L) > packedUpTo
                 ? new LoggedObject(number)
                 : findOrName(number, named.name(), named.key());
     }
 
     /**
-     * Notes an abort record, and adds the object to the index again if it was evicted. Eviction is possible because a
-     * replay writes an abort record without declaring the object first.
+     * Notes that the record at {@code position} cancels the one at {@code target}. A replay writes such a record
+     * without declaring the object first, so the object may have been evicted, and is added again.
      */
-    synchronized void aborted(LoggedObject object, long position, long entry) {
-        object.aborted(position, entry);
+    synchronized void aborted(LoggedObject object, long position, long target) {
+        object.aborted(position, target);
         objects.putIfAbsent(object.number(), object);
     }
 
-    /** Notes the outcome of a transaction. */
+    /** Indexes a record that prepares a transaction (a <i>unit</i>) or gives its outcome. */
     public void unit(long position, UnitRecord record) {
-        if (record.kind().isKept()) {
+        if (record.kind().isKept()) { // The transaction has committed.
             for (UnitRecord.Part each : record.parts()) {
                 noteCommitted(position, record, each);
             }
@@ -234,7 +237,8 @@ public final class LogIndex implements RecordReader {
     // ---- lookups
 
     /**
-     * Reads the declarations, calls and checkpoints of one object. Records of other objects may be among them.
+     * Fetches the declarations, calls and checkpoints of one object from the journal. Unlike the other {@code read}
+     * methods, this indexes nothing. Records of other objects may be among them.
      *
      * @param store has the journal
      * @param from the first position
@@ -256,12 +260,15 @@ public final class LogIndex implements RecordReader {
 
     /** Returns the number of the object with a name and key; 0 if the journal does not declare it. */
     public long numberOf(String name, @Nullable String key) {
-        return numbers.getOrDefault(new Named(name, key), 0L);
+        return numbersByName.getOrDefault(new Named(name, key), 0L);
     }
 
     // ---- renaming and removal
 
-    /** Makes a lookup of the name {@code to} find the object, instead of {@code from}, unless that name is taken. */
+    /**
+     * Moves an object from the name {@code from} to the name {@code to} for lookups, unless another object has the new
+     * name. Does nothing if {@code number} is 0, which stands for no object.
+     */
     public synchronized void pass(String from, String to, @Nullable String key, long number) {
         if (number != 0) {
             removeName(new Named(from, key), number);
@@ -282,7 +289,7 @@ public final class LogIndex implements RecordReader {
     /** Notes the tombstone of an object, which may have had more numbers than the journal declares. */
     public synchronized void forget(String name, @Nullable String key, Collection<Long> otherNumbers, long position) {
         Named named = new Named(name.intern(), key);
-        removed.put(named, position);
+        tombstones.put(named, position);
         long number = numberOf(name, key);
         removeName(named, number);
         objects.remove(number);
@@ -341,11 +348,11 @@ public final class LogIndex implements RecordReader {
     }
 
     /**
-     * Returns the tombstones that are not yet in a pack, with their positions. An erasure removes its own tombstone
-     * from the returned map.
+     * Returns the tombstones that are not yet in a pack, with their positions. This is the live map, because a deletion
+     * removes its tombstone from it after erasing that record.
      */
     public Map<Named, Long> removed() {
-        return removed;
+        return tombstones;
     }
 
     // ---- eviction and listing
@@ -363,8 +370,8 @@ public final class LogIndex implements RecordReader {
                 evict(each, position);
             }
         }
-        numbers.forEach(this::removeIfEvicted);
-        removed.values().removeIf(each -> each <= position);
+        numbersByName.forEach(this::removeIfEvicted);
+        tombstones.values().removeIf(each -> each <= position);
     }
 
     private synchronized void evict(LoggedObject object, long position) {
@@ -382,7 +389,7 @@ public final class LogIndex implements RecordReader {
     /** Returns up to {@code limit} declared objects that follow {@code previous} in the order of name and key. */
     public synchronized List<Named> after(Named previous, int limit) {
         if (sortedNames == null) {
-            sortedNames = new TreeSet<>(numbers.keySet());
+            sortedNames = new TreeSet<>(numbersByName.keySet());
         }
         List<Named> page = new ArrayList<>();
         Iterator<Named> rest =
@@ -395,7 +402,7 @@ public final class LogIndex implements RecordReader {
 
     /** Returns the number of objects and tombstones in memory. */
     public int size() {
-        return objects.size() + removed.size();
+        return objects.size() + tombstones.size();
     }
 
     /**
@@ -407,7 +414,7 @@ public final class LogIndex implements RecordReader {
 
     /** Passes the name and key of each declared object to a consumer. */
     public void names(BiConsumer<String, @Nullable String> to) {
-        numbers.keySet().forEach(each -> to.accept(each.name(), each.key()));
+        numbersByName.keySet().forEach(each -> to.accept(each.name(), each.key()));
     }
 
     /** Returns all indexed objects. */

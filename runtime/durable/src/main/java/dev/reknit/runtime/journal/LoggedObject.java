@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The index of the journal records of one object. The methods named after an event, such as {@code called}, each add
- * one record. A record is <i>void</i> if a later abort record has cancelled it. Thread-safe.
+ * one record. A record is <i>aborted</i> if a later abort record has cancelled it. Thread-safe.
  *
  * <p>The changes of a two-phase commit, and those that are too large for a redo record, arrive in two steps.
  * {@link #checkpointed} notes them as <i>undecided</i>, and they count only once {@link #decided} notes the record that
@@ -35,30 +35,35 @@ public final class LoggedObject {
     /** The positions of the object's records in the journal. */
     private final Positions positions = new Positions();
 
-    // The fields without a comment are described at their accessors.
+    /** The object's name and key; null until they are known. */
     @GuardedBy("this")
     private LogIndex.@Nullable Named named;
 
+    /** Whether the journal still has the object's first declaration. */
     @GuardedBy("this")
     private boolean isWhole;
 
+    /** The position of the last record. In this and the next three fields, 0 means none. */
     private volatile long last;
 
+    /** The end of the last redo record or logged checkpoint that has taken effect. */
     @GuardedBy("this")
-    private long lastCheckpoint;
+    private long lastSavedState;
 
+    /** The last redo record with the whole state. */
     @GuardedBy("this")
     private long lastImage;
 
+    /** The last commit of a transaction that involved another object or store. */
     @GuardedBy("this")
     private long lastUnit;
 
     @GuardedBy("this")
     private long calls;
 
-    /** Maps the position of each void record to the position of its abort record; null until a record is voided. */
+    /** Maps the position of each aborted record to the position of its abort record; null until there is one. */
     @GuardedBy("this")
-    private @Nullable NavigableMap<Long, Long> aborted;
+    private @Nullable NavigableMap<Long, Long> abortPositions;
 
     /**
      * The end positions of the changes of undecided atomic calls; null until there is such a call. After a crash, some
@@ -90,10 +95,10 @@ public final class LoggedObject {
 
     @GuardedBy("this")
     private void noteAbort(long position, long target) {
-        if (aborted == null) {
-            aborted = new TreeMap<>();
+        if (abortPositions == null) {
+            abortPositions = new TreeMap<>();
         }
-        aborted.put(target, position);
+        abortPositions.put(target, position);
     }
 
     /**
@@ -109,7 +114,7 @@ public final class LoggedObject {
             decided(position, spilledAt, hasOtherParticipants);
             return;
         }
-        lastCheckpoint = position;
+        lastSavedState = position;
         if (base == 0) {
             lastImage = position;
         }
@@ -127,7 +132,7 @@ public final class LoggedObject {
             }
             undecided.add(position);
         } else if (part.isLast()) {
-            lastCheckpoint = position;
+            lastSavedState = position;
         }
         addPosition(position);
     }
@@ -135,7 +140,7 @@ public final class LoggedObject {
     /** Notes the record that commits the logged checkpoint of an atomic call. */
     synchronized void decided(long position, long checkpoint, boolean hasOtherParticipants) {
         if (undecided != null && undecided.remove(checkpoint)) {
-            lastCheckpoint = checkpoint;
+            lastSavedState = checkpoint;
             if (hasOtherParticipants) {
                 lastUnit = position;
             }
@@ -153,19 +158,19 @@ public final class LoggedObject {
         if (type == RecordType.ABORT) {
             noteAbort(position, ((JournalRecord.Abort) JournalRecord.read(position, type, data)).target());
         } else if (type == RecordType.COMMIT || type == RecordType.CHECKPOINT) {
-            lastCheckpoint = Math.max(lastCheckpoint, position);
+            lastSavedState = Math.max(lastSavedState, position);
         }
         LAST.lazySet(this, Math.max(last, position));
     }
 
-    /** Forgets the abort records up to a position, before which the journal will not be read again. */
+    /** Forgets only the abort records up to a position, before which the journal will not be read again. */
     public synchronized void forgetBefore(long position) {
-        if (aborted != null) {
-            aborted.values().removeIf(abortPosition -> abortPosition <= position);
+        if (abortPositions != null) {
+            abortPositions.values().removeIf(abortPosition -> abortPosition <= position);
         }
     }
 
-    /** Forgets the records up to a position, which are pruned or packed. */
+    /** Forgets the positions of the records up to the given one, which are pruned or packed. Aborts are kept. */
     public synchronized void discardUpTo(long position) {
         positions.removeUpTo(position);
         isWhole &= number > position;
@@ -228,7 +233,7 @@ public final class LoggedObject {
     }
 
     /**
-     * Returns whether the object has no record after the given checkpoint.
+     * Returns whether the object has no record after the given checkpoint. Ignores {@code end}.
      *
      * @deprecated {@link #firstAfter} skips the records of other objects by itself
      */
@@ -246,7 +251,7 @@ public final class LoggedObject {
 
     /** Returns the end position of the object's last redo record or logged checkpoint; 0 if there is none. */
     public synchronized long lastCheckpoint() {
-        return lastCheckpoint;
+        return lastSavedState;
     }
 
     /** Returns the position of a valid redo record that contains the object's whole state; 0 if none is known. */
@@ -262,7 +267,7 @@ public final class LoggedObject {
         return lastUnit;
     }
 
-    /** Returns the number of calls, including void ones. */
+    /** Returns the number of calls (journal <i>entries</i>), including aborted ones. */
     public synchronized long entries() {
         return calls;
     }
@@ -280,27 +285,27 @@ public final class LoggedObject {
         return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
     }
 
-    /** Returns whether any record of this object is marked as void. */
+    /** Returns whether any record of this object is aborted. */
     public synchronized boolean hasAborted() {
-        return aborted != null && !aborted.isEmpty();
+        return abortPositions != null && !abortPositions.isEmpty();
     }
 
-    /** Returns whether a record is void. */
+    /** Returns whether the record at a position is aborted. */
     public synchronized boolean isAborted(long position) {
-        return aborted != null && aborted.containsKey(position);
+        return abortPositions != null && abortPositions.containsKey(position);
     }
 
-    /** Returns whether there are void records between two positions. */
+    /** Returns whether there are aborted records between two positions. */
     public synchronized boolean hasAbortedBetween(long after, long before) {
-        return aborted != null
+        return abortPositions != null
                 && after + 1 < before
-                && !aborted.subMap(after + 1, before).isEmpty();
+                && !abortPositions.subMap(after + 1, before).isEmpty();
     }
 
     /** Returns whether the state as of a position includes nothing that was rolled back later. */
     public synchronized boolean isTrueAt(long position) {
-        return aborted == null
-                || aborted.headMap(position, true).values().stream()
+        return abortPositions == null
+                || abortPositions.headMap(position, true).values().stream()
                         .noneMatch(abortPosition -> abortPosition > position);
     }
 }

@@ -46,8 +46,8 @@ public final class ObjectLog {
 
     /** The object's id in the journal; 0 until it is declared. */
     private long number;
-    /** The object's entry in the index; null while it has none. */
-    private @Nullable LoggedObject logged;
+    /** The index of the object's records; null while it has none. */
+    private @Nullable LoggedObject indexed;
     /** The hash of the calls that were logged as commands, which {@link Journal} updates. */
     private long hash;
 
@@ -55,8 +55,9 @@ public final class ObjectLog {
     private boolean isDeclared;
 
     /**
-     * Whether recovery may start reading after the last declaration of methods and classes, and so miss it. Every saved
-     * state sets this flag, and so does a declaration without methods.
+     * Whether a replay of the next command could lack the declaration of its methods and classes. That is so after each
+     * kind of saved state ({@link #cut}, {@link #checkpoint}, {@link #committed}), and after {@link #declareIdentity},
+     * whose declaration has no methods.
      */
     private boolean needsMethodDeclaration;
 
@@ -79,7 +80,7 @@ public final class ObjectLog {
     /** Continues from a recovered state; {@code records} is null if the store has no log record of the object. */
     void resume(long knownNumber, @Nullable LoggedObject records, long knownHash) {
         number = knownNumber != 0 ? knownNumber : index.numberOf(name, key);
-        logged = records;
+        indexed = records;
         hash = knownHash;
     }
 
@@ -128,7 +129,7 @@ public final class ObjectLog {
         }
     }
 
-    /** Returns the failure of a call whose record could not be appended. */
+    /** Returns the exception for a call that had no effect, because its record could not be appended. */
     public StoreException notMade(JournaledMethod method, StoreException why) {
         return withContext(method + " on " + this + " had no effect, since it cannot be written to the journal: ", why);
     }
@@ -142,7 +143,7 @@ public final class ObjectLog {
 
     // ---- declarations
 
-    /** Returns the object's number, after declaring the object if necessary. */
+    /** Appends a declaration of the object if one is needed, and returns the object's number. */
     public long declared() {
         if (!isDeclared) {
             declareIdentity();
@@ -164,12 +165,12 @@ public final class ObjectLog {
                 },
                 position -> {
                     number = declaration.objectAt(position);
-                    logged = index.declared(position, declaration);
+                    indexed = index.declared(position, declaration);
                 });
         isDeclared = true;
     }
 
-    /** Notes a checkpoint file. The journal before it may be pruned, so the object is declared again. */
+    /** Notes a checkpoint file. The journal before it may be pruned, so the next record needs a new declaration. */
     public void cut() {
         needsMethodDeclaration = true;
         isDeclared = false;
@@ -220,15 +221,15 @@ public final class ObjectLog {
         return last;
     }
 
-    /** Appends a record that cancels a call or a logged checkpoint, and returns its position. */
-    public long abort(long entry) {
+    /** Appends a record that cancels the call or logged checkpoint at {@code target}, and returns its position. */
+    public long abort(long target) {
         return append(
-                RecordType.ABORT, to -> writeAbort(to, entry), position -> index.aborted(logged(), position, entry));
+                RecordType.ABORT, to -> writeAbort(to, target), position -> index.aborted(logged(), position, target));
     }
 
-    private void writeAbort(ByteBuffer to, long entry) {
+    private void writeAbort(ByteBuffer to, long target) {
         to.putLong(number);
-        to.putLong(entry);
+        to.putLong(target);
     }
 
     /** Appends a record and indexes it, without waiting until it is durable. Returns its position. */
@@ -248,7 +249,14 @@ public final class ObjectLog {
         appendingFrom.setRelease(store().durable() + 1);
     }
 
-    /** Enters a {@link CommitRecord} into the index. See {@link CommitRecord.Section} for the two other positions. */
+    /**
+     * Enters a {@link CommitRecord} into the index.
+     *
+     * @param spilledAt the end of the earlier records with the changes; 0 if this record has them
+     * @param base the position of the state that the changes apply to; 0 if they are the whole state
+     * @param isOfCall whether a journaled call has made the changes
+     * @param objects the number of objects that the record covers
+     */
     public void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
         logged().committed(position, spilledAt, base, isOfCall, objects);
         needsMethodDeclaration = true;
@@ -271,9 +279,9 @@ public final class ObjectLog {
      * Notes that no checkpoint file older than the given position remains, so that the index can drop older records.
      */
     public void forgetBefore(long position) {
-        if (logged != null) {
-            logged.forgetBefore(position);
-            logged.discardUpTo(store().first() - 1);
+        if (indexed != null) {
+            indexed.forgetBefore(position);
+            indexed.discardUpTo(store().first() - 1);
         }
     }
 
@@ -313,7 +321,7 @@ public final class ObjectLog {
 
     /** Returns the position of the object's last record; 0 if the object has no record. */
     public long last() {
-        return logged == null ? 0 : logged.last();
+        return indexed == null ? 0 : indexed.last();
     }
 
     /** Returns the hash of the calls that were logged as commands. Each saved state carries it. */
@@ -331,7 +339,7 @@ public final class ObjectLog {
     }
 
     LoggedObject logged() {
-        return Objects.requireNonNull(logged);
+        return Objects.requireNonNull(indexed);
     }
 
     Store store() {

@@ -52,12 +52,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrderedCalls {
     // The layout of an encoded call:
-    // 1. Optionally, SECRET and a UuidSecret, which withSecret() prepends.
+    // 1. Optionally, SECRET_MARKER and a UuidSecret, which withSecret() prepends.
     // 2. The "head": the method's name, version, signature and parameter names.
     // 3. The random seed, and the "region": the time zone and two locales.
-    // 4. Optionally, NOTES and the FieldNotes.
+    // 4. Optionally, NOTES_MARKER and the FieldNotes.
     // 5. The length of the class descriptors, the descriptors, and the values.
-    // An encoded result consists of 4 and 5.
+    // An encoded result consists of 4 and 5. The two markers are read at different places, so they can be equal.
 
     /** Treats no object as a part of the state, so that all are encoded by value. */
     private static final CallEncoding.Known NO_KNOWN_PARTS = (object, number) -> false;
@@ -67,13 +67,13 @@ public final class OrderedCalls {
     /**
      * The marker that is written in place of the length of the class descriptors if {@link FieldNotes} precede them.
      */
-    private static final int NOTES = -1;
+    private static final int NOTES_MARKER = -1;
 
     /**
      * The marker that precedes the {@link UuidSecret} of a call. A call without a secret never begins with these bytes,
      * since they are not valid modified UTF-8.
      */
-    private static final int SECRET = -1;
+    private static final int SECRET_MARKER = -1;
 
     /** Whether this process has ever had a replicated object. */
     private static volatile boolean used;
@@ -217,7 +217,7 @@ public final class OrderedCalls {
         byte[] described = classes.describe(0);
         FieldNotes notes = classes.size() == 0 ? FieldNotes.NONE : FieldNotes.of(List.of(described), types);
         if (!notes.equals(FieldNotes.NONE)) {
-            to.writeInt(NOTES);
+            to.writeInt(NOTES_MARKER);
             to.writeUTF(notes.text());
         }
         to.writeInt(described.length);
@@ -230,7 +230,7 @@ public final class OrderedCalls {
     /** Adds a new secret to an encoded call, which makes its UUIDs cryptographically strong. */
     public static byte[] withSecret(byte[] call) {
         ByteBuffer to = ByteBuffer.allocate(Integer.BYTES + RecordType.SECRET_BYTES + call.length);
-        UuidSecret.generate().write(to.putInt(SECRET));
+        UuidSecret.generate().write(to.putInt(SECRET_MARKER));
         return to.put(call).array();
     }
 
@@ -243,7 +243,7 @@ public final class OrderedCalls {
      */
     public Outcome run(Object self, byte[] call, long millis, Consumer<@Nullable Object[]> given) {
         ByteBuffer bytes = ByteBuffer.wrap(call);
-        UuidSecret secret = bytes.getInt(0) == SECRET ? UuidSecret.read(bytes.position(Integer.BYTES)) : null;
+        UuidSecret secret = bytes.getInt(0) == SECRET_MARKER ? UuidSecret.read(bytes.position(Integer.BYTES)) : null;
         try (DataInputStream from =
                 new DataInputStream(new ByteArrayInputStream(call, bytes.position(), bytes.remaining()))) {
             EntryInvoker invoker = lastInvoker.read(call, from, this::readInvoker);
@@ -302,7 +302,7 @@ public final class OrderedCalls {
         CallDecoding decoding = new CallDecoding(types);
         FieldNotes notes = FieldNotes.NONE;
         int length = from.readInt();
-        if (length == NOTES) {
+        if (length == NOTES_MARKER) {
             notes = new FieldNotes(from.readUTF());
             length = from.readInt();
         }
@@ -319,10 +319,15 @@ public final class OrderedCalls {
         return decoding.arguments(values, 0, values.length, stored, today, Map.of());
     }
 
+    /**
+     * Invokes the woven method as if it replayed a journal entry, so that its gate appends nothing. {@code replayNext}
+     * sets a flag for that purpose, which the gate clears by {@code takeReplaying}. A flag that is still set afterwards
+     * shows that the call has not reached the gate.
+     */
     private Outcome invoke(Object self, JournaledMethod method, @Nullable Object[] arguments, RecordedInputs inputs) {
         CurrentCall current = CurrentCall.ofThread();
         current.enter(journal, inputs);
-        // Run the call as the replay of a dummy entry, so that the gate appends nothing.
+        // No such entry exists. It only tells the journal to hash the call in the current format.
         Entry dummy = new Entry(
                 /* object= */ 0,
                 /* method= */ 0,
@@ -339,14 +344,15 @@ public final class OrderedCalls {
         try {
             outcome = new Outcome(method.handle().invokeExact(self, arguments), null);
         } catch (VirtualMachineError ofThisProcess) {
-            boolean unused = journal.takeReplaying(); // Clears the flag that replayNext has set.
+            boolean unused = journal.takeReplaying(); // Clears the flag, in case the gate was not reached.
             throw new ReplayException(0, method.toString(), "it throws " + ofThisProcess, ofThisProcess);
         } catch (Throwable thrown) {
             outcome = new Outcome(null, thrown);
         } finally {
             current.leave();
         }
-        if (journal.takeReplaying()) { // The gate would have cleared the flag.
+        boolean missedGate = journal.takeReplaying();
+        if (missedGate) {
             throw new ReplayException(
                     0,
                     method.toString(),
@@ -364,7 +370,7 @@ public final class OrderedCalls {
         return !Objects.requireNonNull(lastClasses.value).hasSkippedField();
     }
 
-    /** Notes that the object has loaded a saved state, with the hash of the calls up to that state. */
+    /** Continues the running hash of the calls from the value in a saved state that the object has loaded. */
     public void goOnFrom(long hash) {
         journal.hash(hash);
     }
@@ -399,7 +405,7 @@ public final class OrderedCalls {
 
     // ---- results
 
-    /** Returns whether an object is of a simple immutable type. */
+    /** Returns whether an object is of a simple immutable type, so that it can be passed on without a copy. */
     public static boolean isValue(@Nullable Object object) {
         return object == null
                 || object instanceof String

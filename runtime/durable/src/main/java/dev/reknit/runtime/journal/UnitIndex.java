@@ -52,8 +52,8 @@ public final class UnitIndex {
 
     private synchronized void noteFinished(UnitRecord record) {
         if (finished != null && record.kind() == Kind.FINISHED) {
-            finished.computeIfAbsent(record.stores().get(0), any -> new ArrayList<>())
-                    .add(record.id());
+            String decider = record.stores().get(0); // The record of a prepared unit names only its decider.
+            finished.computeIfAbsent(decider, any -> new ArrayList<>()).add(record.id());
         }
     }
 
@@ -64,7 +64,7 @@ public final class UnitIndex {
             prepared.remove(record.id());
             lastOutcomePosition = position;
             noteFinished(record);
-        } else if (!record.stores().isEmpty()) {
+        } else if (!record.stores().isEmpty()) { // Without other participants, nobody will ask for the decision.
             decided.put(record.id(), new Decided(position, record));
         }
     }
@@ -93,7 +93,7 @@ public final class UnitIndex {
 
     /**
      * Returns whether this store will never ask for the outcome of a unit, because it has recorded that outcome
-     * durably.
+     * durably. The position of each outcome is not kept, so this requires all recorded outcomes to be durable.
      */
     public boolean isSettled(UUID id, long durablePosition) {
         return !prepared.containsKey(id) && lastOutcomePosition <= durablePosition;

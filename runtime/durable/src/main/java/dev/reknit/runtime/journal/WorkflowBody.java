@@ -44,7 +44,7 @@ public final class WorkflowBody {
         bytes.putInt(Long.BYTES, bytes.getInt(Long.BYTES) ^ position);
         RecordedInputs inputs = new RecordedInputs(
                 millis, TimeUnit.MILLISECONDS.toNanos(millis), randomSeed, UuidSecret.read(bytes), /* region= */ null);
-        SameInputs.Use use = CurrentCall.ofThread().repeat(/* within= */ null, inputs, /* standby= */ null);
+        SameInputs.Use use = CurrentCall.ofThread().repeat(/* enclosing= */ null, inputs, /* standby= */ null);
         used = true;
         ACTIVE.set(true);
         return () -> {

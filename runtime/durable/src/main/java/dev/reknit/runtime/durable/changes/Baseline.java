@@ -36,7 +36,10 @@ public final class Baseline {
     /** The position of a durable checkpoint file, until {@link #adoptFile} adopts the file. */
     private volatile long writtenFile = NONE;
 
-    /** Whether the saved state has changes that a call on another object may still roll back. */
+    /**
+     * Whether the saved state has changes that a call on another object may still roll back. {@link PendingChanges}
+     * sets it with each save, and reads it after such a rollback.
+     */
     private volatile boolean provisional;
 
     /** Whether a record is newer than the file that was encoded last. */
@@ -116,8 +119,8 @@ public final class Baseline {
     /**
      * Makes later records build on the file that was written, unless a record is newer than the file.
      *
-     * @return whether readers need that file in order to apply later records: its position is after that of the
-     *     baseline before this call
+     * @return whether the file is ahead of the journal: its position is after that of the previous baseline, so readers
+     *     of later records must have the file. A newer record has normally moved the baseline past the file
      */
     boolean adoptFile() {
         long file = writtenFile;

@@ -85,8 +85,8 @@ public final class CallChanges implements ChangedObjects {
     // ---- reading the undo log
 
     /** Reads the entries of an outermost call on the object, and returns whether the call has changed anything. */
-    public boolean readOutermost(Source origin, UndoLog log, int from) {
-        boolean changed = read(origin, log, from) || foundEarlier;
+    public boolean readOutermost(Source newSource, UndoLog log, int from) {
+        boolean changed = read(newSource, log, from) || foundEarlier;
         foundEarlier = false;
         return changed;
     }
@@ -95,8 +95,8 @@ public final class CallChanges implements ChangedObjects {
      * Reads the entries of a call that is nested in another call on the object, and returns whether the nested call has
      * changed anything.
      */
-    public boolean readInner(Source origin, UndoLog log, int from) {
-        boolean changed = read(origin, log, from);
+    public boolean readInner(Source newSource, UndoLog log, int from) {
+        boolean changed = read(newSource, log, from);
         foundEarlier |= changed;
         return changed;
     }
@@ -116,8 +116,8 @@ public final class CallChanges implements ChangedObjects {
     }
 
     /** Reads the undo log entries from index {@code from} on, and returns whether they contain a change. */
-    public boolean read(Source origin, UndoLog log, int from) {
-        setSource(origin);
+    public boolean read(Source newSource, UndoLog log, int from) {
+        setSource(newSource);
         metForeign = false;
         foundChange = false;
         try {
@@ -220,7 +220,8 @@ public final class CallChanges implements ChangedObjects {
         if (!isWatchedByMark && table.isNew(object)) { // Untracked, and without a number.
             watchList.addCandidate(object);
         }
-        if (table.isChanged(object, /* otherwise= */ source.hasRun())) {
+        boolean differs = table.isChanged(object, /* otherwise= */ source.hasRun()); // Renews the fingerprint.
+        if (differs) {
             source.changedCopy(object);
             changed(object);
         } else if (source.hasRun() && table.isNew(object)) {

@@ -30,6 +30,9 @@ public final class ChangedParts implements ChangedObjects {
     /** The maximum size of the set. A larger set would take too much memory, so all parts count as changed instead. */
     private static final int MAX_SIZE = 1 << 18;
 
+    // An array counts as changed as a whole if more indexes have changed than either of these two limits allows.
+    private static final int MAX_INDEXES = MAX_SIZE / 16;
+    private static final int ELEMENTS_PER_INDEX = 32;
     /** Stands for a part that has changed as a whole. Compared by identity, as is {@link #NO_MAP}. */
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
 
@@ -38,7 +41,7 @@ public final class ChangedParts implements ChangedObjects {
     /** A list of up to this size is copied, so that its owner can reuse it. */
     private static final int MAX_COPIED_LIST = GraphEncoding.REUSABLE_OBJECTS;
 
-    /** The parts and their keys; null if the set stands for all parts. */
+    /** The parts, each with the {@linkplain Keys#token tokens} of its changed keys; null for all parts. */
     private @Nullable Map<Object, Set<@Nullable Object>> objects;
 
     /** An upper bound on the number of whole parts and single keys, apart from those in {@link #few}. */
@@ -101,7 +104,8 @@ public final class ChangedParts implements ChangedObjects {
 
     @Override
     public void changed(Object object) {
-        if (object instanceof Undo) { // An undo log entry whose object is unknown, so all parts count as changed.
+        // An undo log entry stands for an unknown object. It has to bypass the small form, so that addWhole gets it.
+        if (object instanceof Undo) {
             switchToMap();
         }
         add(object, FewChanges.WHOLE);
@@ -155,7 +159,7 @@ public final class ChangedParts implements ChangedObjects {
             return;
         }
         if (object instanceof Undo || size >= MAX_SIZE) {
-            objects = null;
+            objects = null; // All parts count as changed.
         } else if (objects.put(object, ALL_KEYS) == null) {
             size++;
         }
@@ -191,7 +195,7 @@ public final class ChangedParts implements ChangedObjects {
     private static boolean hasTooManyIndexes(Object collection, @Nullable Set<?> indexes) {
         return indexes != null
                 && collection.getClass().isArray()
-                && indexes.size() > Math.min(MAX_SIZE / 16, Array.getLength(collection) / 32);
+                && indexes.size() > Math.min(MAX_INDEXES, Array.getLength(collection) / ELEMENTS_PER_INDEX);
     }
 
     /** Merges two sets and returns their union. The result is either this set or {@code others}, not a copy. */
@@ -220,7 +224,7 @@ public final class ChangedParts implements ChangedObjects {
             if (keys == ALL_KEYS) {
                 changed(object);
             } else {
-                keys.forEach(key -> changed(object, key));
+                keys.forEach(token -> changed(object, token)); // The token of a token is that token itself.
             }
         });
     }
@@ -267,7 +271,7 @@ public final class ChangedParts implements ChangedObjects {
         hashRemaining();
         if (objects != null) {
             if (keepsOrder) {
-                // A small hash table is written whole after an insertion.
+                // A small hash table is written whole after an insertion. This clears its flag for insertions.
                 objects.replaceAll((object, keys) -> BinOrder.takeChanged(object) ? ALL_KEYS : keys);
             }
             objects.forEach((object, keys) -> {

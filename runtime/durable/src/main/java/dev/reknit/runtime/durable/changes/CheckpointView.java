@@ -31,18 +31,18 @@ public interface CheckpointView {
      * Audits a state that is not known to have changed, and returns whether it has to be saved after all. Called by any
      * thread; does not wait for a long call.
      *
-     * @param last whether the object is released afterwards, so that the audit cannot be left to the background
+     * @param isFinal whether the object is released afterwards, so that the audit cannot be left to the background
      */
-    boolean auditFindsChanges(boolean last);
+    boolean auditFindsChanges(boolean isFinal);
 
     /**
      * Runs all detection mechanisms to find the changes since the last checkpoint file, and returns whether there are
      * any.
      *
-     * @param last whether the object is released afterwards, so that the audit cannot be left to the background
+     * @param isFinal whether the object is released afterwards, so that the audit cannot be left to the background
      * @param logsFirst whether a journal record precedes the file; parts that the record may omit are compared
      */
-    boolean findChanges(boolean last, boolean logsFirst);
+    boolean findChanges(boolean isFinal, boolean logsFirst);
 
     /** Returns the changes since the last file, and starts to collect those for the file after this one. */
     ChangedParts takeForFile();

@@ -59,26 +59,31 @@ final class DurableParts extends StateParts {
         return thread instanceof IoThread;
     }
 
+    /** Has the next calls compare a part that was handed out. */
     @Override
     protected void watch(Object part) {
         watchList.addRead(part);
     }
 
+    /** Returns the application's object; null if it was garbage collected. */
     @Override
     protected @Nullable Object root() {
         return binding.object().object();
     }
 
+    /** Returns whether an object is known to be a part, by its mark or its number, without a search of the state. */
     @Override
     protected boolean isKnown(Object object) {
         return (object instanceof Marked marked && table.keeper().keeps(marked)) || table.isKnown(object);
     }
 
+    /** Returns whether the state may have further parts, which only a search finds. */
     @Override
     protected boolean mayHaveUnknown() {
         return pending.mayHaveNewParts();
     }
 
+    /** Returns whether this thread runs or replays a command: a journaled call that is logged by its arguments. */
     @Override
     protected boolean isInJournaledCall() {
         return JournalOwner.isInCommand();
@@ -90,6 +95,7 @@ final class DurableParts extends StateParts {
         return binding.mode().replaysCalls() || binding.object().state() == ObjectState.WAITING;
     }
 
+    /** Returns the objects within a JDK wrapper, such as a synchronized list. */
     @Override
     protected List<Object> wrappedBy(Object wrapper) {
         return Shown.by(wrapper);

@@ -8,10 +8,12 @@ package dev.reknit.runtime.durable.changes;
  * <p>{@link #bytes} and {@link #records} count the object's journal records since the last {@link #reset}. An object
  * with files is reset when a file is encoded, and {@link #needsCheckpoint} says when the next is due. A small object
  * that is kept in packs gets no files. It logs its whole state again when {@link #needsImage} says so, and is reset
- * then.
+ * then. The decisions about files therefore compare with {@link #fileBytes}, and those about packs with {@link
+ * #stateBytes()}.
  */
 public final class LogVolume {
-    private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long LOCAL_LIMIT =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /**
      * The limit for an object in a shared store. It is low because each process that loads the object reads its whole
@@ -66,7 +68,7 @@ public final class LogVolume {
     }
 
     /** Records the size of a whole state that was written to the journal. */
-    public void image(long size) {
+    public void setImageBytes(long size) {
         imageBytes = size;
     }
 
@@ -80,7 +82,12 @@ public final class LogVolume {
      * than the state has.
      */
     public boolean needsImage() {
-        return bytes + records * RECORD_OVERHEAD > 3 * stateBytes() + IMAGE_SLACK;
+        return recoveryBytes() > 3 * stateBytes() + IMAGE_SLACK;
+    }
+
+    /** Returns the memory that recovery needs for the records since the last {@link #reset}. */
+    private long recoveryBytes() {
+        return bytes + records * RECORD_OVERHEAD;
     }
 
     /** Returns whether the logged changes are so large that compaction would be expensive. */
@@ -102,17 +109,17 @@ public final class LogVolume {
     /**
      * Returns whether a full checkpoint is cheaper than remembering the changed parts for an incremental checkpoint.
      */
-    public boolean exceedsState() {
+    public boolean favorsFullCheckpoint() {
         return bytes > 2 * fileBytes + FULL_CHECKPOINT_SLACK;
     }
 
     /** Returns whether the checkpoint of an object in a shared store must not be postponed any longer. */
     public boolean isOverdue() {
-        return bytes + records * RECORD_OVERHEAD > Math.max(BUSY_LIMIT, fileBytes);
+        return recoveryBytes() > Math.max(BUSY_LIMIT, fileBytes);
     }
 
     /** Returns whether a checkpoint is due, so that recovery fits into the heap. */
     public boolean needsCheckpoint(boolean isShared) {
-        return bytes + records * RECORD_OVERHEAD > Math.max(isShared ? SHARED_LIMIT : LIMIT, fileBytes);
+        return recoveryBytes() > Math.max(isShared ? SHARED_LIMIT : LOCAL_LIMIT, fileBytes);
     }
 }

@@ -85,12 +85,10 @@ final class ReflectedWrites {
         this.binding = binding;
     }
 
-    /**
-     * Audits the state before a checkpoint file is written. {@code last} is true if the object is released afterwards.
-     */
-    void beforeFile(boolean last) {
+    /** Audits the state before a checkpoint file is written. After a final checkpoint, the object is released. */
+    void beforeFile(boolean isFinal) {
         if (isSuspect() || allowsFallbacks()) {
-            auditNowOrLater(last || isSuspect() ? UNLIMITED : MAX_FILE_WORK, this::foundReflected);
+            auditNowOrLater(isFinal || isSuspect() ? UNLIMITED : MAX_FILE_WORK, this::addReflectedWrite);
         }
     }
 
@@ -100,12 +98,18 @@ final class ReflectedWrites {
      */
     void beforeRecord() {
         JournalMode mode = binding.mode();
-        // A record with just the effects of one call replaces no earlier call.
-        boolean isOneCall = !mode.replaysCalls() && !pending.hasUnlogged() && HeldLocks.current() == null;
-        // Any other record may replace the calls since the last audit, whose writes by reflection it must then contain.
-        if (isSuspect() || (callsAtLastAudit != mode.count() && !isOneCall && allowsFallbacks())) {
+        boolean isOfOneCall = !mode.replaysCalls() // The record has effects,
+                && !pending.hasUnlogged() // none of them from outside the call,
+                && HeldLocks.current() == null; // and the call is in no transaction.
+        // A record with the effects of just one call replaces no earlier call. Any other record may replace the calls
+        // since the last audit, whose writes by reflection it must then contain.
+        if (isSuspect() || (hasCallsSinceAudit(mode) && !isOfOneCall && allowsFallbacks())) {
             auditNowOrLater(isSuspect() ? UNLIMITED : MAX_RECORD_WORK, pending.found);
         }
+    }
+
+    private boolean hasCallsSinceAudit(JournalMode mode) {
+        return callsAtLastAudit != mode.count();
     }
 
     /** Audits the whole state, at any cost. */
@@ -186,7 +190,7 @@ final class ReflectedWrites {
     }
 
     /** Adds a part that an audit has found. A saved part other than a tracked collection makes the class suspect. */
-    private void foundReflected(Object part) {
+    private void addReflectedWrite(Object part) {
         ObjectContext object = binding.object();
         if (table.isSaved(part) && !(part instanceof TrackedCollection)) {
             object.store()
@@ -275,8 +279,8 @@ final class ReflectedWrites {
             return true;
         }
         Audit audit = running == null ? new Audit(table, self) : running;
-        boolean done = advance(audit, STEP_LIMIT, STEP_LIMIT, this::foundReflected);
-        if (isSuspect()) { // The checkpoint has an audit of its own.
+        boolean done = advance(audit, STEP_LIMIT, STEP_LIMIT, this::addReflectedWrite);
+        if (isSuspect()) { // A write was found, so request a checkpoint, which audits the whole state itself.
             binding.listener().checkpointNeeded();
         } else if (done) {
             lastAuditWork = audit.work();

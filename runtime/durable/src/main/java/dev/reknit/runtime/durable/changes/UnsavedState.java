@@ -63,7 +63,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     private final LogVolume volume = new LogVolume();
 
     /** The buffers of the last record, unless they are large. They are overwritten only after it is verified. */
-    private @Nullable EncodedCheckpoint reusable;
+    private @Nullable EncodedCheckpoint reusableRecord;
 
     /** False until the first record, whose buffers are not kept: an object may be loaded for just one call. */
     private boolean hasEncodedRecord;
@@ -75,7 +75,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     private boolean skippedUnreachableShared;
 
     /** Null unless other processes change the object too. */
-    private @Nullable ForeignChanges foreign;
+    private @Nullable ForeignChanges foreignChanges;
 
     /** Whether the stored state was deleted, so that no part belongs to it any more. */
     private volatile boolean isDeleted;
@@ -108,7 +108,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public void startTracking(Object self) {
         assert object().isLocked();
         pending.forgetUnlogged(); // The replayed calls are in the journal.
-        if (!hasCheckpoint() || !pending.changed().isEmpty() || !table.isSaved(self)) {
+        boolean mayHaveUnsavedParts = !hasCheckpoint() || !pending.changed().isEmpty() || !table.isSaved(self);
+        if (mayHaveUnsavedParts) {
             trackUnsaved(self);
         }
         table.letGo(); // Holds the parts weakly from now on.
@@ -120,7 +121,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
      * bytes. The table then takes those parts for saved, which has to be undone.
      */
     private void trackUnsaved(Object self) {
-        long last = table.last();
+        long lastNumberBefore = table.last();
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
         try {
             encoding.root(self);
@@ -132,7 +133,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             table.beginAnew(); // Marks all parts as unsaved again.
             encoding.written().forEach(table::expect); // Takes the fingerprints that an audit compares with.
         } else {
-            table.forget(encoding.written(), last); // Marks the newly numbered parts as unsaved again.
+            table.forget(encoding.written(), lastNumberBefore); // Marks the newly numbered parts as unsaved again.
         }
     }
 
@@ -181,7 +182,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     private boolean isApplyingForeignRecord() {
-        return foreign != null && foreign.isAppliedByThisThread();
+        return foreignChanges != null && foreignChanges.isAppliedByThisThread();
     }
 
     /** Returns whether the object is closed, and a part is no longer in its state. */
@@ -267,7 +268,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     @Override
     public boolean compareAfterCall(Consumer<Object> changed) {
         assert object().isLocked();
-        if (parts.takeJoined()) { // The call has waited for other threads, which may have written anything.
+        boolean hasJoinedThreads = parts.takeJoined();
+        if (hasJoinedThreads) { // The call has waited for other threads, which may have written anything.
             table.compare(pending::isKnownToBeChanged, changed);
             reflected.auditNow(changed);
         } else {
@@ -387,8 +389,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
                 boolean keepsOrder = binding.mode().replaysCalls();
                 pending.onlyInFile().writeTo(encoding, keepsOrder);
                 pending.changed().writeTo(encoding, keepsOrder);
-            } else if (foreign != null && !baseline().isConstructed()) {
-                foreign.reserveNumbers(encoding);
+            } else if (foreignChanges != null && !baseline().isConstructed()) {
+                foreignChanges.reserveNumbers(encoding);
             }
             encoding.finish();
             return record.finished(root, whole ? 0 : baseline().position());
@@ -421,14 +423,14 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     private EncodedCheckpoint beginRecord(boolean whole) {
-        if (!whole && reusable != null) {
-            reusable.restart();
-            return reusable;
+        if (!whole && reusableRecord != null) {
+            reusableRecord.restart();
+            return reusableRecord;
         }
         EncodedRecords records = new EncodedRecords();
         EncodedCheckpoint fresh =
                 new EncodedCheckpoint(records, GraphEncoding.forLog(table, records, whole, object().lock()));
-        reusable = whole || !hasEncodedRecord ? null : fresh;
+        reusableRecord = whole || !hasEncodedRecord ? null : fresh;
         hasEncodedRecord = true;
         return fresh;
     }
@@ -446,17 +448,17 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             baseline().logged(position);
         }
         watchList.clearCandidates(); // The encoding has numbered every new part.
-        if (volume.exceedsState()) { // A full file is now cheaper than listing the changed parts for the next one.
+        if (volume.favorsFullCheckpoint()) {
             pending.forgetLoggedParts();
         }
         GraphEncoding encoding = record.encoding();
         pending.committed(encoding.written());
-        if (foreign != null) {
-            foreign.appended(record);
+        if (foreignChanges != null) {
+            foreignChanges.appended(record);
         }
         encoding.logged(); // Later records may build on this one.
         if (!encoding.isReusable()) {
-            reusable = null;
+            reusableRecord = null;
         }
         verifications.setRecord(encoding.look(record.records().objects())); // To be verified later.
     }
@@ -466,7 +468,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             if (binding.listener().isPacked()) {
                 volume.reset();
             }
-            volume.image(record.records().chunkBytes());
+            volume.setImageBytes(record.records().chunkBytes());
         }
         volume.add(1, record.records().chunkBytes());
     }
@@ -485,7 +487,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (skippedUnreachableShared) {
             pending.changedAnything(); // The rollback may make those parts reachable again.
         }
-        reusable = null;
+        reusableRecord = null;
         encoding.discard();
     }
 
@@ -521,11 +523,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public boolean auditFindsChanges(boolean last) {
+    public boolean auditFindsChanges(boolean isFinal) {
         return object().isReady()
                 && !object().lock().isHeldByCurrentThread()
                 && betweenCalls(() -> {
-                    reflected.beforeFile(last);
+                    reflected.beforeFile(isFinal);
                     return mayHaveChanged();
                 });
     }
@@ -536,12 +538,12 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public boolean findChanges(boolean last, boolean logsFirst) {
+    public boolean findChanges(boolean isFinal, boolean logsFirst) {
         assert object().isLocked();
         adoptWrittenFile();
         gatherOutsideWrites();
         verifications.verifyFile(/* bytes= */ Long.MAX_VALUE, pending.found); // Whatever finishFileStep has left.
-        reflected.beforeFile(last); // The audit, if one is due.
+        reflected.beforeFile(isFinal); // The audit, if one is due.
         compareUntracked(logsFirst);
         return pending.isFileStale();
     }
@@ -579,8 +581,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         ChangedParts taken = pending.takeForFile();
         table.forgetReferred();
         volume.reset();
-        if (foreign != null) {
-            foreign.forgetParts();
+        if (foreignChanges != null) {
+            foreignChanges.forgetParts();
         }
         return taken;
     }
@@ -595,7 +597,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public void encodeFile(
             EncodedCheckpoint file, Object self, @Nullable ChangedParts changes, long base, boolean inJournal) {
         assert object().isLocked();
-        new FileContents(this, verifications).encode(file, self, changes, base, inJournal, foreign);
+        new FileContents(this, verifications).encode(file, self, changes, base, inJournal, foreignChanges);
     }
 
     @Override
@@ -608,7 +610,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         if (baseline().hasWrittenFile()) {
             pending.fileAdopted();
-            table.fileWritten(baseline().adoptFile());
+            boolean isAheadOfJournal = baseline().adoptFile();
+            table.fileWritten(isAheadOfJournal);
         }
     }
 
@@ -639,10 +642,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
      */
     public ForeignChanges foreign(Set<Class<?>> independent) {
         assert object().isLocked();
-        if (foreign == null) {
-            foreign = new ForeignChanges(this, verifications, independent);
+        if (foreignChanges == null) {
+            foreignChanges = new ForeignChanges(this, verifications, independent);
         }
-        return foreign;
+        return foreignChanges;
     }
 
     // ---- replicas

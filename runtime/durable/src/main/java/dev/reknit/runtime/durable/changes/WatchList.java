@@ -311,10 +311,10 @@ public final class WatchList {
         if (withLarge) {
             readDuringCall = false;
         }
-        boolean[] anyNew = {false};
+        boolean[] anyUnknown = {false};
         forEachHandedOut(byCall, each -> {
             if (!table.isKnown(each)) { // There is no fingerprint to compare it with.
-                anyNew[0] |= table.changesUnnoticed(each);
+                anyUnknown[0] |= table.changesUnnoticed(each);
             } else if (!withLarge && isLarge(each)) {
                 reportLarge(each);
                 hasUncomparedParts = true;
@@ -327,7 +327,7 @@ public final class WatchList {
         if (byCall) {
             scheduleIfEvicted();
         }
-        return anyNew[0];
+        return anyUnknown[0];
     }
 
     /**

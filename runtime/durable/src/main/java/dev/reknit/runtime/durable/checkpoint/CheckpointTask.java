@@ -79,7 +79,7 @@ final class CheckpointTask {
     // Set by encodeAndUnlock.
 
     /** Whether a {@link LogCheckpoint} has taken the place of the file. If so, the later groups stay unset. */
-    private boolean isLogged;
+    private boolean isReplacedByRecord;
 
     /** How long this task has held the lock for encoding, while calls waited. */
     private long pauseNanos;
@@ -98,7 +98,7 @@ final class CheckpointTask {
     // Set by encodeChanges.
 
     /** The file that this one builds on; null for a full checkpoint. */
-    private @Nullable StoredCheckpoint base;
+    private @Nullable StoredCheckpoint baseFile;
 
     private @Nullable EncodedCheckpoint encoded;
 
@@ -154,9 +154,10 @@ final class CheckpointTask {
             throw notReady();
         }
         try {
-            if (encodeAndUnlock()) {
+            boolean hasFile = encodeAndUnlock();
+            if (hasFile) {
                 writeFile(start);
-            } else if (isLogged) {
+            } else if (isReplacedByRecord) {
                 syncLoggedCheckpoint();
             }
         } catch (ConcurrentModificationException busy) {
@@ -206,10 +207,10 @@ final class CheckpointTask {
         try {
             unsaved = journal.forCheckpoint(); // Another replica may have become the primary.
             Object self = Objects.requireNonNull(object.object());
-            isLogged = LogCheckpoint.replacesFile(journal, reason, evenIfUnchanged)
+            isReplacedByRecord = LogCheckpoint.replacesFile(journal, reason, evenIfUnchanged)
                     && LogCheckpoint.write(journal, triggers, pin, isFinalCheckpoint());
             // The parts that the encoding reads must not count as handed out to a caller.
-            return !isLogged && unsaved.watchList().suspend(() -> encode(self));
+            return !isReplacedByRecord && unsaved.watchList().suspend(() -> encode(self));
         } finally {
             pauseNanos = clock.nanoTime() - start;
             object.lock().unlock();
@@ -265,13 +266,13 @@ final class CheckpointTask {
     /** Encodes an increment or, without a base, the whole state. */
     private EncodedCheckpoint encodeChanges(Object self, ChangedParts parts, boolean logsFirst) {
         journal.beforeEncoding();
-        base = chooseBase(parts);
-        EncodedCheckpoint file = unsaved.beginFile(/* whole= */ base == null);
+        baseFile = chooseBase(parts);
+        EncodedCheckpoint file = unsaved.beginFile(/* whole= */ baseFile == null);
         encoded = file;
-        if (base == null) {
+        if (baseFile == null) {
             unsaved.encodeFile(file, self, /* changes= */ null, /* base= */ 0, logsFirst);
         } else {
-            unsaved.encodeFile(file, self, parts, base.position(), logsFirst);
+            unsaved.encodeFile(file, self, parts, baseFile.position(), logsFirst);
         }
         Takeovers.reportShared(journal.forCommit()); // Warns of new parts that another durable object has too.
         // Save the never-saved durable objects that this state refers to. The journal's order does not cover a file, so
@@ -303,7 +304,7 @@ final class CheckpointTask {
                 log.number(),
                 log.hash(),
                 file.root(),
-                base == null ? 0 : base.snapshot().number(),
+                baseFile == null ? 0 : baseFile.snapshot().number(),
                 reason == CheckpointReason.SHUTDOWN,
                 store.failureHistory().failures(),
                 store.failureHistory().millis());
@@ -332,7 +333,13 @@ final class CheckpointTask {
         journal.buildOn(file);
         triggers.recordCost(tookNanos);
         CheckpointStatus.Written written = new CheckpointStatus.Written(
-                snapshot.number(), snapshot.created(), base == null, snapshot.bytes(), pauseNanos, tookNanos, position);
+                snapshot.number(),
+                snapshot.created(),
+                baseFile == null,
+                snapshot.bytes(),
+                pauseNanos,
+                tookNanos,
+                position);
         object.measures().written(written);
         if (mayPrune) {
             files.prune();
@@ -477,6 +484,6 @@ final class CheckpointTask {
     }
 
     private IllegalStateException notReady() {
-        return new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
+        return new IllegalStateException("No checkpoint of " + object + " is written: " + object.whyNotReady());
     }
 }

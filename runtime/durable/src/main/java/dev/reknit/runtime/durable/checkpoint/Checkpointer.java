@@ -207,10 +207,9 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      * thread would have to wait. Returns whether the changes were logged.
      */
     public boolean tryLogNow() {
-        if (UndoLog.current() != null
-                || isRequested()
-                || object.lock().isHeldByCurrentThread()
-                || !object.lock().tryLock()) {
+        boolean isBusy =
+                UndoLog.current() != null || isRequested() || object.lock().isHeldByCurrentThread();
+        if (isBusy || !object.lock().tryLock()) {
             return false;
         }
         try {
@@ -241,7 +240,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
                 || journal.forCheckpoint().mayHaveChanged()
                 || isFarBehind()
                 || isRequested()
-                || journal.forCheckpoint().auditFindsChanges(/* last= */ true);
+                || journal.forCheckpoint().auditFindsChanges(/* isFinal= */ true);
     }
 
     /** Returns whether recovering this object again would have to read a large part of the journal. */

@@ -186,7 +186,8 @@ final class UnsavedPin {
         return object.store().writer().submit(() -> {
             Clock clock = object.store().environment().clock();
             long start = clock.nanoTime();
-            if (journal.betweenCalls(this::compareWatched) && compareEvicted()) {
+            boolean isComplete = journal.betweenCalls(this::compareWatched) && compareEvicted();
+            if (isComplete) {
                 comparisonNanos = clock.nanoTime() - start;
             } else {
                 partWatched(); // Calls have kept the lock busy, so restart the comparisons.
@@ -282,7 +283,8 @@ final class UnsavedPin {
     boolean saveNow() {
         if (isPinned() || requests.isRequested()) {
             try {
-                if (cancelComparisons()) {
+                boolean hadComparisons = cancelComparisons();
+                if (hadComparisons) { // One comparison now replaces the scheduled ones.
                     await(compare());
                 }
                 await(requests.request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false));

@@ -192,7 +192,8 @@ public final class CommandJournal extends CallJournal {
 
     @Override
     public void innerCallEnded(UndoLog log, int from, boolean settled) {
-        if (risks.readInner(unsaved(), log, from)) {
+        boolean hasChanges = risks.readInner(unsaved(), log, from);
+        if (hasChanges) {
             noteChange(/* byCommandAlone= */ true);
         }
         logIfRisky(log, settled);
@@ -212,7 +213,8 @@ public final class CommandJournal extends CallJournal {
 
     /** Logs the effects of a call whose replay may differ, if it is settled: no enclosing call can roll it back. */
     private void logIfRisky(UndoLog log, boolean settled) {
-        if (risks.take() && settled && !object().hasReplicas() && object().isReady()) {
+        boolean isRisky = risks.take(); // Also clears the risks for the next call.
+        if (isRisky && settled && !object().hasReplicas() && object().isReady()) {
             try {
                 logChanges(log, /* savesReferred= */ true);
                 object().journal().belongsToCall(); // The caller waits for this record too.

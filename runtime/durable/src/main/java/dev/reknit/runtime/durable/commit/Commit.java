@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * The commit path of journaled and atomic calls: writes the unsaved changes of some objects of one store as one redo
  * record.
  *
- * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill} (which writes the changes as separate
- * records), then {@link #appended}. If one of the first two fails, {@link #abandon} leaves the changes for the next
- * commit. The caller holds the locks of all objects throughout, and waits for the fsync after releasing them. A commit
- * that has ended can be used again.
+ * <p>The steps are {@link #encode}, {@link #append} and {@link #appended}. To <i>spill</i> the changes is to write them
+ * as separate records, which a later record commits. {@code append} does so if they are too large, and a two-phase
+ * commit calls {@link #spill} in place of {@code append}. If encoding or writing fails, {@link #abandon} leaves the
+ * changes for the next commit. The caller holds the locks of all objects throughout, and waits for the fsync after
+ * releasing them. A commit that has ended can be used again.
  */
 final class Commit implements RecordWriter {
     /** The empty array that represents a missing label (the name of the called method) or missing arguments. */
@@ -33,7 +34,7 @@ final class Commit implements RecordWriter {
     /** The maximum number of attempts to encode a state whose collections another thread is changing. */
     private static final int ATTEMPTS = 5;
 
-    /** The space that is estimated for the head of the record, and for the head of each object's section. */
+    /** The most space that the head of an object's section takes: five numbers. Also allowed for the record's head. */
     private static final int SECTION_BYTES = 5 * CommitRecord.NUMBER_BYTES;
 
     private final Store store;
@@ -126,9 +127,9 @@ final class Commit implements RecordWriter {
      *
      * @throws StoreException if it cannot be appended
      */
-    long append(int recordFlags, byte[] method, byte[] storedArguments) {
+    long append(int recordFlags, byte[] recordLabel, byte[] storedArguments) {
         flags = recordFlags;
-        label = method;
+        label = recordLabel;
         arguments = storedArguments;
         long bytes = (long) SECTION_BYTES + label.length + arguments.length;
         for (int i = 0; i < members.size(); i++) {
@@ -142,9 +143,10 @@ final class Commit implements RecordWriter {
         try {
             members.forEach(each -> each.log.beginAppend()); // Prevents pruning until the record is indexed.
             position = store.append(RecordType.COMMIT, this, Durability.ASYNC);
+            boolean isOfCall = label.length > 0;
             for (int i = 0; i < members.size(); i++) {
                 Member each = members.get(i);
-                each.log.committed(position, each.spilledAt, each.changes().base(), label.length > 0, members.size());
+                each.log.committed(position, each.spilledAt, each.changes().base(), isOfCall, members.size());
             }
             return position;
         } finally {
@@ -171,7 +173,7 @@ final class Commit implements RecordWriter {
             ObjectLog log = each.log;
             EncodedCheckpoint changes = each.changes();
             if (each.spilledAt != 0) {
-                // A section that only has the position of the spilled changes.
+                // A root of 0 marks a section without changes. Its base is then the position of the spilled ones.
                 CommitRecord.putSection(
                         to, log.number(), /* root= */ 0, /* base= */ each.spilledAt, /* hash= */ 0, /* length= */ 0);
             } else {
@@ -197,7 +199,8 @@ final class Commit implements RecordWriter {
             try {
                 each.journal.appended(changes, each.spilledAt != 0 ? each.spilledAt : position);
             } catch (VirtualMachineError exhausted) {
-                each.journal.forCommit().pending().replaced(); // The next record has the whole state.
+                // The bookkeeping is incomplete, so mark all parts as changed. The next record has the whole state.
+                each.journal.forCommit().pending().replaced();
             }
         }
     }

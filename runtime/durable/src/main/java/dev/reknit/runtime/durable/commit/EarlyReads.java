@@ -16,27 +16,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles reads of changes that are not durable yet.
  *
- * <p>A call releases the object's lock before its record is durable, so that the next calls share the fsync. Meanwhile
- * other threads can read changes that a crash would lose. A call whose outcome may depend only on durable changes
- * ({@link Answer#SAFE}) waits for that record. Other reads do not, since each would wait for an fsync while the object
- * is being written. Instead, the first such read is reported, and so is the first read without the lock that overlaps a
- * call.
+ * <p>A record is <i>awaited</i> if its call returns only once the record is durable. Such a call releases the object's
+ * lock before its record is durable, so that the next calls share the fsync. Meanwhile other threads can read changes
+ * that a crash would lose. A call whose outcome may depend only on durable changes ({@link Answer#SAFE}) waits for that
+ * record. Other reads do not, since each would wait for an fsync while the object is being written. Instead, the first
+ * such read is reported, and so is the first read without the lock that overlaps a call.
  */
 public final class EarlyReads {
     private final ObjectContext object;
     private final Store store;
-    private final Runnable await = this::await;
+    private final Runnable waitForFsync = this::waitForFsync;
 
     /**
      * The position of the last record whose caller waits for it to become durable; 0 if there was none. Written with
      * the lock held.
      */
-    private final AtomicLong awaited = new AtomicLong();
+    private final AtomicLong awaitedPosition = new AtomicLong();
 
     // The next three fields describe the call that holds the lock. The method leaving() clears them.
 
-    /** Whether the call has appended the record at the {@code awaited} position. */
-    private boolean holderAwaits;
+    /** Whether the call has appended the record at {@link #awaitedPosition}. */
+    private boolean holderHasAppended;
 
     /** Whether the call has changed the object. */
     private boolean holderChanged;
@@ -45,7 +45,7 @@ public final class EarlyReads {
      * Whether it is a journaled call that will wait for its record. Readers check this without the lock, and may miss a
      * short call.
      */
-    private boolean inAwaitedCall;
+    private boolean holderIsDurableCall;
 
     // Whether each kind of read has been reported. They need not be volatile, since the store drops repeated reports.
     private boolean reportedEarlyRead;
@@ -58,13 +58,13 @@ public final class EarlyReads {
 
     /** Notes that the holder of the lock begins a journaled call that will wait for its record. */
     public void beginsAwaited() {
-        inAwaitedCall = true;
+        holderIsDurableCall = true;
     }
 
     /** Notes that the holder of the lock has appended a record, and will wait for it after unlocking. */
     public void willAwait(long position) {
-        awaited.setRelease(position);
-        holderAwaits = true;
+        awaitedPosition.setRelease(position);
+        holderHasAppended = true;
     }
 
     /** Notes that the holder of the lock has changed the object. */
@@ -75,13 +75,16 @@ public final class EarlyReads {
     /** Called before an outermost call or a transaction releases the lock. Arranges its wait, or reports its read. */
     public void leaving(Answer answer, @Nullable Site site) {
         // A journaled call is as durable as its own record, and a void method that changes the object is a write.
-        boolean isWrite = holderAwaits || answer == Answer.JOURNALED || (answer == Answer.VOID && holderChanged);
-        holderAwaits = false;
+        boolean isWrite = holderHasAppended || answer == Answer.JOURNALED || (answer == Answer.VOID && holderChanged);
+        holderHasAppended = false;
         holderChanged = false;
-        inAwaitedCall = false;
-        if (!isWrite && answer == Answer.SAFE && isFsyncPending()) {
-            UndoLog.afterScopes(await);
-        } else if (!isWrite && !reportedEarlyRead && isFsyncPending()) {
+        holderIsDurableCall = false;
+        if (isWrite) {
+            return;
+        }
+        if (answer == Answer.SAFE && isFsyncPending()) {
+            UndoLog.afterScopes(waitForFsync);
+        } else if (!reportedEarlyRead && isFsyncPending()) {
             UndoLog.afterScopes(() -> reportEarlyRead(site));
         }
     }
@@ -104,7 +107,7 @@ public final class EarlyReads {
 
     /** Returns whether another thread holds the lock, while a call that promises durability has yet to achieve it. */
     private boolean overlapsDurableCall(InstanceLock lock) {
-        return !lock.isHeldByCurrentThread() && (inAwaitedCall || lock.isHeldByUnit() || isFsyncPending());
+        return !lock.isHeldByCurrentThread() && (holderIsDurableCall || lock.isHeldByUnit() || isFsyncPending());
     }
 
     /**
@@ -112,17 +115,17 @@ public final class EarlyReads {
      * was reported, and the store's objects may still be read.
      */
     private boolean isFsyncPending() {
-        long position = awaited.getAcquire();
+        long position = awaitedPosition.getAcquire();
         return position != 0 && position > store.durable() && store.failure() == null;
     }
 
-    private void await() {
-        long position = awaited.getAcquire();
+    private void waitForFsync() {
+        long position = awaitedPosition.getAcquire();
         try {
             store.awaitDurable(position);
         } catch (StoreException unsafe) {
             // The call that appended the record receives the failure; later readers need not wait.
-            boolean unused = awaited.compareAndSet(position, 0);
+            boolean unused = awaitedPosition.compareAndSet(position, 0);
         }
     }
 

@@ -53,10 +53,10 @@ public final class InDoubtUnit {
      * An object of the in-doubt unit. This record keeps the object reachable, so that it is not recovered again from a
      * journal that lacks the unit's outcome.
      *
-     * @param committed the state to restore if the unit has committed; null if the object has not been rolled back
+     * @param committedState the state to restore if the unit has committed; null if the object has not been rolled back
      */
     private record Suspended(
-            CommitTarget target, Object self, @Nullable StateImage committed) {
+            CommitTarget target, Object self, @Nullable StateImage committedState) {
         ObjectContext context() {
             return target.calls().object();
         }
@@ -73,7 +73,8 @@ public final class InDoubtUnit {
      */
     static boolean suspend(AtomicUnit unit, Participant decider, List<Participant> prepared) {
         InDoubtUnit created = new InDoubtUnit(unit, decider);
-        if (!created.canDeciderAnswer() || !prepared.stream().allMatch(created::add)) {
+        boolean areAllAdded = created.canDeciderAnswer() && prepared.stream().allMatch(created::tryAdd);
+        if (!areAllAdded) {
             prepared.forEach(each -> each.doubt(unit));
             return false;
         }
@@ -87,7 +88,7 @@ public final class InDoubtUnit {
     /** Throws if an object is in doubt, because the next object with its key would miss the outcome. */
     public static void checkReleasable(ObjectContext object) {
         if (object.state() == ObjectState.IN_DOUBT) {
-            throw new StoreException(object + " cannot be released: " + object.ending() + ".", null);
+            throw new StoreException(object + " cannot be released: " + object.whyNotReady() + ".", null);
         }
     }
 
@@ -96,7 +97,7 @@ public final class InDoubtUnit {
     }
 
     /** Adds a prepared participant. Returns false if only a restart can resolve the participant. */
-    private boolean add(Participant prepared) {
+    private boolean tryAdd(Participant prepared) {
         if (!(prepared instanceof StoreParticipant store)) {
             return false;
         }
@@ -142,7 +143,8 @@ public final class InDoubtUnit {
             }
             apply(outcome);
         } catch (RuntimeException | Error failure) {
-            if (isResolvable()) { // Otherwise the repetitions would outlive the stores.
+            // Throwing makes Daemons.supervised repeat this method. The repetitions must not outlive the stores.
+            if (isResolvable()) {
                 throw failure;
             }
         }
@@ -167,7 +169,7 @@ public final class InDoubtUnit {
             stores.get(recordedStores).appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED);
         }
         while (resumedObjects < objects.size()) {
-            resume(objects.get(resumedObjects), isCommitted); // Counts the object once it has the lock.
+            resume(objects.get(resumedObjects), isCommitted); // Advances resumedObjects.
         }
         for (; reportedStores < stores.size(); reportedStores++) {
             String store = stores.get(reportedStores).name();
@@ -178,14 +180,15 @@ public final class InDoubtUnit {
     private void resume(Suspended suspended, boolean isCommitted) {
         ObjectContext object = suspended.context();
         object.lock().lock();
-        resumedObjects++;
+        resumedObjects++; // Only now, so that a failure to lock is repeated, but nothing after it.
         try {
-            object.setInDoubt(/* why= */ null);
+            object.setInDoubt(/* why= */ null); // Accepts changes again.
             suspended.target.resolved();
             if (isCommitted && object.isReady()) {
-                suspended.target.calls().forCommit().pending().replaced(); // The next record has the whole state.
-                if (suspended.committed != null) {
-                    suspended.committed.fill(suspended.self);
+                // The object was never notified of the committed record, so its next one must have the whole state.
+                suspended.target.calls().forCommit().pending().replaced();
+                if (suspended.committedState != null) {
+                    suspended.committedState.fill(suspended.self);
                     Settling.recovered(suspended.self);
                 }
                 suspended.target.changedByUnit();

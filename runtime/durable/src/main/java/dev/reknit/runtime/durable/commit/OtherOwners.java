@@ -73,7 +73,8 @@ final class OtherOwners {
         for (Object part : WrittenObjects.since(log, 0)) {
             for (Object root : StateParts.unlockedOwners(part)) {
                 CommitTarget target = savingTarget(root);
-                if (target != null && owners.lockOrLeaveToOwner(unit, root, target, part)) {
+                boolean isSavedSeparately = target != null && owners.lockOrLeaveToOwner(unit, root, target, part);
+                if (isSavedSeparately) {
                     savedSeparately.add(part);
                 }
             }

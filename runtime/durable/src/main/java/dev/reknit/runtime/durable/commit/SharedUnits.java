@@ -20,50 +20,51 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) that a store shares with other stores
- * or databases. When the store is opened, this class resolves each unit that is <i>in doubt</i>: prepared here, without
- * a recorded outcome. It asks the unit's <i>decider</i>, the store or database whose commit determines the outcome. The
- * store's own decisions stay in the journal for as long as other participants may ask for them. Thread-safe.
+ * Manages the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) in which a store takes part together
+ * with other stores or databases. They have nothing to do with shared stores. When the store is opened, this class
+ * resolves each unit that is <i>in doubt</i>: prepared here, without a recorded outcome. It asks the unit's
+ * <i>decider</i>, the store or database whose commit determines the outcome. The store's own decisions stay in the
+ * journal for as long as other participants may ask for them. Thread-safe.
  */
 public final class SharedUnits {
     private final String name;
     private final Store store;
-    private final UnitIndex index;
-    private final LogIndex log;
+    private final UnitIndex unitIndex;
+    private final LogIndex logIndex;
 
     /** Keeps the meters reachable, because the metrics registry does not. Null if no unit was in doubt. */
     @SuppressWarnings("unused")
     private @Nullable RecoveredMeters meters;
 
-    public SharedUnits(String name, Store store, LogIndex log) {
+    public SharedUnits(String name, Store store, LogIndex logIndex) {
         this.name = name;
         this.store = store;
-        this.log = log;
-        this.index = log.units();
+        this.logIndex = logIndex;
+        this.unitIndex = logIndex.units();
     }
 
     /**
      * Resolves all units that are in doubt, and lets databases forget the outcomes of those that have committed here.
      *
-     * @param others opens a store by its name; returns null if it does not exist
+     * @param otherStores opens a store by its name; returns null if it does not exist
      * @throws dev.reknit.runtime.store.StoreException if a decider cannot be asked; the unit stays in doubt
      */
-    public void settle(Function<String, @Nullable StoreContext> others) {
+    public void resolveAndForget(Function<String, @Nullable StoreContext> otherStores) {
         Deciders deciders = Deciders.of(Environment.current());
-        if (!index.inDoubt().isEmpty()) {
-            settle(others, deciders);
+        if (!unitIndex.inDoubt().isEmpty()) {
+            settle(otherStores, deciders);
         }
-        index.takeFinished().forEach((deciderName, units) -> forget(deciders, deciderName, units));
+        unitIndex.takeFinished().forEach((deciderName, units) -> letDeciderForget(deciders, deciderName, units));
     }
 
-    /** As {@link #settle(Function)}, without letting the deciders forget any outcome. */
-    public void resolve(Function<String, @Nullable StoreContext> others) {
-        if (!index.inDoubt().isEmpty()) {
-            settle(others, Deciders.of(Environment.current()));
+    /** As {@link #resolveAndForget}, without letting the deciders forget any outcome. */
+    public void resolve(Function<String, @Nullable StoreContext> otherStores) {
+        if (!unitIndex.inDoubt().isEmpty()) {
+            settle(otherStores, Deciders.of(Environment.current()));
         }
     }
 
-    private static void forget(Deciders deciders, String deciderName, List<UUID> units) {
+    private static void letDeciderForget(Deciders deciders, String deciderName, List<UUID> units) {
         try {
             Decider database = deciders.find(deciderName);
             if (database != null) {
@@ -75,17 +76,17 @@ public final class SharedUnits {
     }
 
     /** Asks the decider of each unit in doubt, and records the outcome durably. */
-    private void settle(Function<String, @Nullable StoreContext> others, Deciders deciders) {
-        RecoveredMeters counted = new RecoveredMeters(Environment.current().metrics(), name);
-        meters = counted;
-        for (UnitRecord each : index.inDoubt()) {
+    private void settle(Function<String, @Nullable StoreContext> otherStores, Deciders deciders) {
+        RecoveredMeters newMeters = new RecoveredMeters(Environment.current().metrics(), name);
+        meters = newMeters;
+        for (UnitRecord each : unitIndex.inDoubt()) {
             String deciderName = each.stores().get(0); // A prepare record names only its decider.
             Decider database = deciders.find(deciderName);
             boolean isCommitted = database != null
-                    ? database.isKept(each.id())
-                    : decidingStore(each, others).index().units().isDecided(each.id());
+                    ? database.isKept(each.id()) // Whether the database has committed it.
+                    : decidingStore(each, otherStores).index().units().isDecided(each.id());
             append(each.as(isCommitted ? Kind.FINISHED : Kind.DROPPED), Durability.SYNC);
-            counted.settled(isCommitted);
+            newMeters.settled(isCommitted);
             Environment.current().publish(new AtomicEvent.Settled(name, each.method(), deciderName, isCommitted));
         }
     }
@@ -94,10 +95,10 @@ public final class SharedUnits {
      * Returns the store that decides a unit. A missing decision means rollback only in the original deciding store; a
      * newly created store would wrongly imply a rollback.
      */
-    private StoreContext decidingStore(UnitRecord unit, Function<String, @Nullable StoreContext> others) {
+    private StoreContext decidingStore(UnitRecord unit, Function<String, @Nullable StoreContext> otherStores) {
         String deciderName = unit.stores().get(0);
         boolean isCustom = deciderName.startsWith(Deciders.CUSTOM_PREFIX);
-        StoreContext found = isCustom ? null : others.apply(deciderName);
+        StoreContext found = isCustom ? null : otherStores.apply(deciderName);
         if (found != null) {
             return found;
         }
@@ -115,25 +116,25 @@ public final class SharedUnits {
 
     private void append(UnitRecord record, Durability durability) {
         long position = store.append(RecordType.UNIT, record::write, durability);
-        log.unit(position, record);
+        logIndex.unit(position, record);
     }
 
     /**
      * Appends again the decisions that precede a position and that other participants may still ask for, because the
      * journal is about to be pruned up to that position.
      *
-     * @param others finds an open store by its name; returns null if the store is not open
+     * @param otherStores finds an open store by its name; returns null if the store is not open
      */
-    public void carry(long before, Function<String, @Nullable StoreContext> others) {
+    public void carry(long before, Function<String, @Nullable StoreContext> otherStores) {
         long last = 0;
-        for (UnitIndex.Decided each : index.decidedBefore(before)) {
+        for (UnitIndex.Decided each : unitIndex.decidedBefore(before)) {
             UnitRecord record = each.record();
-            if (record.stores().stream().allMatch(other -> hasDurableOutcome(others.apply(other), record))) {
-                index.forget(record.id());
+            if (record.stores().stream().allMatch(other -> hasDurableOutcome(otherStores.apply(other), record))) {
+                unitIndex.forget(record.id());
             } else {
                 UnitRecord decision = record.withoutParts();
                 last = store.append(RecordType.UNIT, decision::write, Durability.ASYNC);
-                log.unit(last, decision);
+                logIndex.unit(last, decision);
             }
         }
         if (last > 0) {

@@ -30,26 +30,26 @@ import org.jspecify.annotations.Nullable;
  * store is the only participant, it writes one redo record. In a two-phase commit it logs the changes, followed by a
  * record that prepares or decides them. Used only by the unit's thread, which holds the locks of the objects.
  *
- * <p>After {@link #add} for each changed object, the calls depend on the store's role:
+ * <p>The <i>decider</i> is the participant whose commit decides the outcome for all. After {@link #add} for each
+ * changed object, the calls depend on the store's role:
  *
  * <ul>
  *   <li>The decider, or the only participant, gets {@link #decide} and {@link #awaitDecision}.
  *   <li>Any other participant gets {@link #prepare} and {@link #awaitPrepared}, and {@link #finish} once the decision
- *       is durable. If the outcome is unknown, an {@link InDoubtUnit} takes over on its own threads, or {@link #doubt}
- *       closes the objects.
- *   <li>A movable object whose record commits in the deciding database transaction gets {@link #stage} and
+ *       is durable. It skips the wait after {@link #commitsWithDecision}, which means that its journal is in the
+ *       deciding database. If the outcome is unknown, {@link #resolveLater} hands over to an {@link InDoubtUnit}, or
+ *       {@link #doubt} closes the objects.
+ *   <li>An object of a shared store whose record commits in the deciding database transaction gets {@link #stage} and
  *       {@link #finish}.
  * </ul>
  *
- * <p>In each role, {@link #takeBack} follows a failure before the decision.
- *
- * <p>The <i>decider</i> is the participant whose commit decides the outcome for all. To <i>take back</i> is to roll
- * back.
+ * <p>In each role, {@link #takeBack} rolls back after a failure before the decision.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
     private final List<CommitTarget> objects = new ArrayList<>(2);
-    private final Commit commit;
+    /** Encodes and appends the changes of the objects. */
+    private final Commit changes;
 
     /** The last Unit record of this transaction; null if there is none, as when a redo record has sufficed. */
     private @Nullable UnitRecord lastRecord;
@@ -62,12 +62,12 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     StoreParticipant(StoreContext store) {
         this.store = store;
-        this.commit = new Commit(store.storage());
+        this.changes = new Commit(store.storage());
     }
 
     void add(CommitTarget target) {
         objects.add(target);
-        commit.add(target.calls());
+        changes.add(target.calls());
     }
 
     // ---- the steps of each role
@@ -80,7 +80,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         List<String> others = new ArrayList<>(prepared.size());
         prepared.forEach(each -> others.add(each.name()));
         writeChanges(unit, Kind.DECIDED, others);
-        committed();
+        notifyCommitted();
+        // Until the record is durable, readers of the objects wait for it or are reported.
         objects.forEach(each -> each.calls().earlyReads().willAwait(position));
     }
 
@@ -129,12 +130,12 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     @Override
     public void finish(AtomicUnit unit) {
         appendOutcome(Kind.FINISHED);
-        committed();
+        notifyCommitted();
     }
 
     @Override
     public void takeBack(AtomicUnit unit) {
-        commit.abandon();
+        changes.abandon();
         if (lastRecord != null && lastRecord.kind() == Kind.PREPARED) {
             appendOutcome(Kind.DROPPED);
         }
@@ -145,16 +146,21 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      * objects could not ask the other participants for the outcome.
      */
     private void checkNotInSharedStore(AtomicUnit unit) {
-        if (store.isOfOneObject()) { // The object is in a shared store.
+        if (isInSharedStore()) {
             throw new RefusedCallException(unit + " was rolled back: it has changed " + store
                     + ", which was constructed with new in a shared store, together with other objects. Obtain all of"
                     + " them by Checkpoints.get, or change it in a separate call");
         }
     }
 
+    /** In a shared store, each object has a store context of its own. */
+    private boolean isInSharedStore() {
+        return store.isOfOneObject();
+    }
+
     /** Notifies the objects that their changes are in the journal and committed. */
-    private void committed() {
-        commit.appended();
+    private void notifyCommitted() {
+        changes.appended();
         objects.forEach(CommitTarget::changedByUnit);
     }
 
@@ -166,16 +172,17 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      * without either, a redo record suffices.
      */
     private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
-        commit.encode();
+        changes.encode();
         objects.forEach(each -> checkSharedParts(unit, each.calls()));
         try {
             store.storage().checkAvailable();
-            commit.verify(unit);
+            changes.verify(unit);
+            // First save the never-saved durable objects that the changes refer to.
             objects.forEach(each -> each.calls().referred().save(/* inOrder= */ true));
             if (otherParticipants.isEmpty() && !removesAny()) {
-                position = commit.append(/* recordFlags= */ 0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
+                position = changes.append(/* recordFlags= */ 0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
             } else {
-                List<UnitRecord.Part> parts = commit.spill(); // Appends the changes as separate records.
+                List<UnitRecord.Part> parts = changes.spill(); // Appends the changes as separate records.
                 append(new UnitRecord(
                         kind,
                         unit.id(),
@@ -209,8 +216,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
             }
         });
         newPartsByOwner.forEach((other, parts) -> {
-            // Keep the parts that both states still reach.
-            List<Object> shared = own.having(other.having(parts));
+            List<Object> stillInOther = other.having(parts); // Searches the state for these parts.
+            List<Object> shared = own.having(stillInOther);
             if (!shared.isEmpty()) {
                 throw UnitChanges.shared(unit, shared.get(0), other.object(), journal.object());
             }
@@ -219,7 +226,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /** Returns whether the journal has to record a removal. A shared store deletes the object's rows instead. */
     private boolean removesAny() {
-        if (store.isOfOneObject()) { // The object is in a shared store.
+        if (isInSharedStore()) {
             return false;
         }
         for (int i = 0; i < objects.size(); i++) {
@@ -284,7 +291,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /** Forgets the encoded changes, without recording an outcome. */
     void abandon() {
-        commit.abandon();
+        changes.abandon();
     }
 
     // ---- queries

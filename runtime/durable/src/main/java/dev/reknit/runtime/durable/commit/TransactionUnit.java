@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes calls on durable objects commit or roll back with a database transaction that began before them. It opens one
  * {@linkplain dev.reknit.runtime.durable scope} of the undo log around all calls that join the transaction. So the
- * objects that they change stay locked, and can be rolled back, until the transaction ends. The static {@link #end} and
- * {@link #holdLeases} also serve units outside of such transactions. Not thread-safe.
+ * objects that they change stay locked, and can be rolled back, until the transaction ends. Not thread-safe.
+ *
+ * <p>{@link #begin} or {@link #join} attaches an instance to the transaction, which later calls {@link #commit} or
+ * {@link #takeBack}. The static {@link #end} and {@link #holdLeases} serve all units, also those that an atomic call
+ * ends itself.
  */
 public final class TransactionUnit implements PendingUnit {
     /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */
@@ -74,7 +77,7 @@ public final class TransactionUnit implements PendingUnit {
             AtomicMeters meters = AtomicCalls.of(environment, gate.site()).meters();
             AtomicUnit unit = begin(transaction, gate.forTransaction(), meters);
             if (unit != null) {
-                unit.delegateLimit(); // The first atomic call sets the lock timeout.
+                unit.delegateLimit(); // This method has no lock timeout, so the first atomic call sets it.
             }
         }
     }
@@ -97,6 +100,7 @@ public final class TransactionUnit implements PendingUnit {
         return unit;
     }
 
+    /** Returns whether the unit can end now, because none of its calls is running. */
     @Override
     public boolean isFree() {
         return unit.isBetweenCalls();

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link #targets}, including those that it has only read.
  *   <li>{@link UnlockedParts} checks the changes to parts of the objects that are not locked.
  *   <li>The undo log passes its entries to the overridden methods. They add each part to its owner's pending changes,
- *       and the owner to the set {@code changed}.
+ *       and the owner to the set {@link #toCommit}.
  *   <li>Four further searches extend that set by the objects whose changes the undo log does not show. A mere suspicion
  *       must not make the unit fail, so it counts only for an object that can take part in the commit: the object is
  *       still being saved, and {@link #canCommitWithOthers}.
@@ -62,7 +62,7 @@ public final class UnitChanges implements ChangedObjects {
     private final Map<Keeper, CallJournal> byKeeper = new IdentityHashMap<>(4);
 
     /** The {@link #locked} journals that must commit, because their objects have changed or may have. */
-    private final Set<CallJournal> changed = Collections.newSetFromMap(new IdentityHashMap<>(4));
+    private final Set<CallJournal> toCommit = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
     /**
      * Whether the unit may have changed an object that is not durable itself, for {@link #enlistWithUnsavedParts}. That
@@ -107,7 +107,7 @@ public final class UnitChanges implements ChangedObjects {
 
     private void enlistStores() {
         for (CommitTarget each : targets) {
-            if (changed.contains(each.calls())) {
+            if (toCommit.contains(each.calls())) {
                 enlistChanged(each);
             }
         }
@@ -119,8 +119,8 @@ public final class UnitChanges implements ChangedObjects {
     private void enlistChanged(CommitTarget target) {
         ObjectContext object = target.calls().object();
         if (!object.isReady()) {
-            throw new IllegalStateException(
-                    unit + " was rolled back: it has changed " + object + ", which is not saved: " + object.ending());
+            throw new IllegalStateException(unit + " was rolled back: it has changed " + object
+                    + ", which is not saved: " + object.whyNotReady());
         }
         enlist(target);
     }
@@ -133,7 +133,7 @@ public final class UnitChanges implements ChangedObjects {
     private void enlistWithUnsavedParts() {
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
-            if (!changed.contains(each)
+            if (!toCommit.contains(each)
                     && each.object().isReady()
                     && canCommitWithOthers(each)
                     && each.forCommit().pending().mayHaveNewParts()) {
@@ -179,7 +179,7 @@ public final class UnitChanges implements ChangedObjects {
     private void verifyUnchanged() {
         for (CallJournal each : locked) {
             CommitView state = each.forCommit();
-            if (!changed.contains(each)
+            if (!toCommit.contains(each)
                     && each.object().saves()
                     && state.hasCheckpoint()
                     && !state.pending().mayHaveNewParts()) {
@@ -190,10 +190,10 @@ public final class UnitChanges implements ChangedObjects {
 
     /** Passes the number of changed objects to the unit's meters, and their names if a listener wants them. */
     private void describeToUnit() {
-        unit.changed(changed.size());
+        unit.changed(toCommit.size());
         if (Environment.current().wants(AtomicEvent.Committed.class)) {
             unit.describe(locked.stream()
-                    .filter(changed::contains)
+                    .filter(toCommit::contains)
                     .map(CallJournal::toString)
                     .collect(Collectors.joining(", ")));
         }
@@ -252,7 +252,7 @@ public final class UnitChanges implements ChangedObjects {
      * ones, since it may have stored references to them. Otherwise they are the ones that the unit has constructed.
      */
     private void addConstructed() {
-        boolean anyChanged = !changed.isEmpty();
+        boolean anyChanged = !toCommit.isEmpty();
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
             boolean needsSaving = anyChanged ? each.isOnlyConstructed() : target.isNewInUnit();
@@ -412,7 +412,7 @@ public final class UnitChanges implements ChangedObjects {
 
     /** Counts a durable object as changed, and lets {@code addParts} add the changed parts to its state. */
     private void addChanged(CallJournal journal, Consumer<CommitView> addParts) {
-        if (changed.add(journal)) {
+        if (toCommit.add(journal)) {
             journal.forCommit().pending().changedInUnit();
         }
         addParts.accept(journal.forCommit());

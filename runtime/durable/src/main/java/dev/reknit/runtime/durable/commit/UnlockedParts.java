@@ -50,12 +50,12 @@ final class UnlockedParts {
         if (!WatchList.isAnyHeldByThread()) {
             return;
         }
-        UnlockedParts found = new UnlockedParts(log);
-        savedSeparately.forEach(each -> found.changed().remove(each));
+        UnlockedParts search = new UnlockedParts(log);
+        savedSeparately.forEach(each -> search.changed().remove(each));
         WatchList.drainHeldByThread((handedOut, keeper) -> {
             CommitView unlocked = CommitView.of(keeper);
             if (unlocked != null && locked.stream().noneMatch(each -> each.object() == unlocked.object())) {
-                found.changedWithin(handedOut).forEach(each -> refuseIfPart(unit, each, unlocked, locked));
+                search.changedWithin(handedOut).forEach(each -> refuseIfPart(unit, each, unlocked, locked));
             }
         });
     }

@@ -47,34 +47,37 @@ public final class CheckpointWriter {
         executor = serial;
     }
 
-    /** As {@link CompletableFuture#runAsync}, but the future also completes if the task fails for lack of heap. */
+    /**
+     * As {@link CompletableFuture#runAsync}, but the future also completes if the task fails for lack of heap. A
+     * temporary writer provides that future.
+     */
     public static CompletableFuture<@Nullable Void> runAsync(Runnable task, Executor executor) {
         return new CheckpointWriter(executor).submit(task);
     }
 
     /** Queues a task behind the earlier ones. */
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
-        Submitted done = new Submitted(task);
+        Submitted submitted = new Submitted(task);
         try {
             executor.execute(Daemons.supervised(() -> {
                 thread = Thread.currentThread();
-                done.run();
+                submitted.run();
                 thread = null;
             }));
         } catch (RejectedExecutionException closed) {
-            done.run(); // The task detects that the object's store is closed, and reports that.
+            submitted.run(); // The task detects that the object's store is closed, and reports that.
         }
-        return done;
+        return submitted;
     }
 
     /** Queues a task that writes a checkpoint of an object, unless the object is closed by then. */
-    public CompletableFuture<@Nullable Void> submit(ObjectContext of, Runnable checkpoint) {
-        return submit(() -> run(of, checkpoint));
+    public CompletableFuture<@Nullable Void> submit(ObjectContext object, Runnable checkpoint) {
+        return submit(() -> run(object, checkpoint));
     }
 
     /** Runs a checkpoint task directly, within another task. */
-    public void run(ObjectContext of, Runnable checkpoint) {
-        Writing now = new Writing(of, new CompletableFuture<>());
+    public void run(ObjectContext object, Runnable checkpoint) {
+        Writing now = new Writing(object, new CompletableFuture<>());
         writing = now;
         try {
             checkpoint.run();
@@ -188,7 +191,10 @@ public final class CheckpointWriter {
             this.task = new AtomicReference<>(task);
         }
 
-        /** Runs the task. Completing the future needs heap, so a further call repeats only that step. */
+        /**
+         * Runs the task at most once, and completes the future. Completing it needs heap, and may fail; {@link
+         * Daemons#supervised} then calls this method again, which repeats only that step.
+         */
         void run() {
             try {
                 if (isCancelled()) {

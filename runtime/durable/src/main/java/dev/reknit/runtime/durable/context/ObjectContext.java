@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Calls commit, and checkpoints are taken, only in the state {@code READY}. So a state that was not recovered
  *       never replaces the stored one.
- *   <li>A store has at most one {@code READY} object that {@linkplain #holdsIdentity holds} an identity.
+ *   <li>A store has at most one {@code READY} object that {@linkplain #setHoldsIdentity holds} an identity.
  *   <li>Records are appended with the object's lock held, and awaited after the outermost call has released it.
  *   <li>A checkpoint replaces older ones only if the object was <i>settled</i> when it was taken: no enclosing call on
  *       another object could still roll back its changes.
@@ -49,12 +49,12 @@ public final class ObjectContext {
     private final Measures measures;
     private final Runnable onClose;
     /** The number of calls on this object that have ended, but are nested in still-running calls on other objects. */
-    private final AtomicInteger unsettled = new AtomicInteger();
+    private final AtomicInteger unsettledCalls = new AtomicInteger();
 
     /** The object that has the state. Only {@link #exchangeObjects} replaces it. */
     private volatile WeakReference<Object> object;
     /** Null unless the application calls the object through a proxy. */
-    private volatile @Nullable Supplier<@Nullable Object> front;
+    private volatile @Nullable Supplier<@Nullable Object> proxy;
 
     private volatile List<ObjectExtension> extensions = List.of();
     private volatile ObjectState state = ObjectState.WAITING;
@@ -73,7 +73,10 @@ public final class ObjectContext {
     /** Whether {@code Checkpoints.get} has returned the object. */
     private volatile boolean obtainedByKey;
 
-    /** Whether one of the unsettled calls has no <i>compensation</i>, which would journal its rollback. */
+    /**
+     * Whether one of the unsettled calls has no <i>compensation</i>, which would journal its rollback. Meaningless
+     * while the object is settled.
+     */
     private boolean uncompensated;
 
     /**
@@ -153,18 +156,18 @@ public final class ObjectContext {
 
     /** Returns the object that the application calls: the proxy of replicas, or else {@link #object}. */
     public @Nullable Object front() {
-        Supplier<@Nullable Object> proxy = front;
-        return proxy == null ? object() : proxy.get();
+        Supplier<@Nullable Object> known = proxy;
+        return known == null ? object() : known.get();
     }
 
     /** Notes that the application calls the object through the proxy of several replicas. */
     public void replicatedBehind(Supplier<@Nullable Object> proxy) {
-        front = proxy;
+        this.proxy = proxy;
     }
 
     /** Returns whether the object is the primary of several replicas in this process. */
     public boolean hasReplicas() {
-        return front != null;
+        return proxy != null;
     }
 
     /** Swaps the objects of two contexts; the locks and journals stay. The caller holds both locks. */
@@ -200,21 +203,21 @@ public final class ObjectContext {
         return removedInUnit;
     }
 
-    public void removedInUnit(boolean removed) {
+    public void setRemovedInUnit(boolean removed) {
         assert isLocked();
         removedInUnit = removed;
     }
 
     /** Returns why the object is not ready, as a clause for messages. */
-    public String ending() {
+    public String whyNotReady() {
         if (state == ObjectState.WAITING) {
             return NOT_RECOVERED_REASON;
         }
         return state == ObjectState.FAILED ? FAILED_REASON : notReadyReason;
     }
 
-    /** Rejects journaled calls until the object is recovered. Does not block. */
-    public void awaitRecovery() {
+    /** Rejects journaled calls, with the reason that the object is not recovered yet. */
+    public void rejectCallsUntilRecovered() {
         journal.close(NOT_RECOVERED_REASON);
     }
 
@@ -231,7 +234,10 @@ public final class ObjectContext {
         journal.close("its saved state could not be recovered: " + failure.getMessage());
     }
 
-    /** Suspends the object for the given reason, or resumes the object if the reason is null. */
+    /**
+     * With a reason, suspends a ready object because the outcome of its transaction is unknown. With null, resumes an
+     * object that was suspended. Does nothing in any other state.
+     */
     public synchronized void setInDoubt(@Nullable String why) {
         if (why != null && state == ObjectState.READY) {
             state = ObjectState.IN_DOUBT;
@@ -245,8 +251,8 @@ public final class ObjectContext {
     }
 
     /**
-     * Rejects all changes for the given reason, or accepts changes again if the reason is null. Takes the lock, so a
-     * running call ends first.
+     * With a reason, rejects all changes. With null, lifts that fence; journaled calls then resume only if the object
+     * is ready. Takes the lock, so a running call ends first.
      */
     public void fence(@Nullable String why) {
         lock.refuse(why); // Covers the calls that are not journaled; null lifts the refusal.
@@ -255,7 +261,7 @@ public final class ObjectContext {
         } else if (isReady()) {
             journal.open();
         } else {
-            awaitRecovery();
+            rejectCallsUntilRecovered();
         }
     }
 
@@ -290,7 +296,7 @@ public final class ObjectContext {
     }
 
     /** Notes that the object has claimed its identity in the store, or has lost it. Needs no lock. */
-    public void holdsIdentity(boolean holds) {
+    public void setHoldsIdentity(boolean holds) {
         holdsIdentity = holds;
     }
 
@@ -300,17 +306,17 @@ public final class ObjectContext {
     public void endedUnsettled(boolean hasCompensation) {
         // The flag of earlier calls lapses once they have all settled.
         uncompensated = hasUncompensatedChanges() || !hasCompensation;
-        unsettled.incrementAndGet();
+        unsettledCalls.incrementAndGet();
     }
 
     /** Notes that the enclosing call has ended. Needs no lock. */
     public void settled() {
-        unsettled.decrementAndGet();
+        unsettledCalls.decrementAndGet();
     }
 
     /** Returns whether no enclosing call on another object can roll back a change any more. */
     public boolean isSettled() {
-        return unsettled.get() == 0;
+        return unsettledCalls.get() == 0;
     }
 
     /**
@@ -328,7 +334,7 @@ public final class ObjectContext {
         return obtainedByKey;
     }
 
-    public void obtainedByKey() {
+    public void markObtainedByKey() {
         obtainedByKey = true;
     }
 
@@ -338,7 +344,7 @@ public final class ObjectContext {
     }
 
     /** Marks the object as {@linkplain #isProvisional provisional}. */
-    public void provisional() {
+    public void markProvisional() {
         provisional = true;
     }
 

@@ -177,7 +177,7 @@ public final class StoreContext {
 
     /** Reports a change of a closed object, once for each store. */
     public void reportLateChange(ObjectContext object) {
-        reportOnce("late changes", StoreCode.CHANGE_AFTER_CLOSE, object, object.ending());
+        reportOnce("late changes", StoreCode.CHANGE_AFTER_CLOSE, object, object.whyNotReady());
     }
 
     /**

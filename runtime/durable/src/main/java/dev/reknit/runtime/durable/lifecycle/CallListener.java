@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A call is <i>settled</i> once no enclosing call on another object can roll it back. A parameter {@code from} is
  * the index of the call's first entry in the undo log.
  *
- * <p>The main events arrive in this order:
+ * <p>An object logs either the <i>effects</i> of its calls, or the calls themselves as <i>commands</i>. Most methods
+ * only delegate. The main events arrive in this order:
  *
  * <ol>
  *   <li>Before the body of a command, {@link #beforeCall} brings the journal up to date.
@@ -78,8 +79,8 @@ final class CallListener implements JournalOwner, CommitTarget {
     }
 
     /**
-     * Returns whether this listens to the given object. Any other object with this lock is a field-by-field copy, whose
-     * changes would not be saved, so it is reported.
+     * Returns whether this is the listener of the given object. Any other object with this lock is a field-by-field
+     * copy, whose changes would not be saved, so it is reported.
      */
     @Override
     public boolean isOf(Object other) {
@@ -172,10 +173,11 @@ final class CallListener implements JournalOwner, CommitTarget {
     public void committed(UndoLog log, int from, boolean settled) {
         assert context.isLocked();
         if (!settled) {
-            // If the call has committed a record, a rollback of the enclosing call commits a compensating one.
+            // Only a call that has written a redo record gets a compensating record if the enclosing call rolls back.
             context.endedUnsettled(/* hasCompensation= */ log.isCommitted());
         }
-        if (callJournal.callEnded(log, from, settled)) {
+        boolean hasChanged = callJournal.callEnded(log, from, settled);
+        if (hasChanged) {
             callJournal.earlyReads().changed();
             checkpointer.changedByCall();
             // With a connection pool, a database transaction may surround the call. The object has not joined it, so
@@ -241,8 +243,8 @@ final class CallListener implements JournalOwner, CommitTarget {
     // ---- queries about the state
 
     /**
-     * Returns whether a call must search its arguments for untracked parts, to restore them in a rollback. A command
-     * does not, since it is replayed from its record.
+     * Returns whether a call must search its arguments for untracked parts, to restore them in a rollback. An argument
+     * can be such a part only if callers may hold any. A command never searches, since it is replayed from its record.
      */
     @Override
     public boolean restoresArguments() {

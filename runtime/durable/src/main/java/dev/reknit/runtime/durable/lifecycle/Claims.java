@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * collected. Before a new object is rejected, the holder of its identity is saved and unpinned, and a garbage
  * collection is requested, in case only the pin has kept the holder alive.
  *
- * <p>A deletion or removal reserves identities by {@link #keep}, closes their objects, logs its record, and calls
+ * <p>A deletion or removal reserves identities by {@link #reserve}, closes their objects, logs its record, and calls
  * {@link #free}. A claim waits meanwhile, so that no new object recovers the state that is being deleted.
  */
 public final class Claims {
@@ -56,23 +56,27 @@ public final class Claims {
     }
 
     /**
-     * Claims the identity of an object.
+     * Claims the identity of an object. A conflict may be temporary, so the claim is tried again after a garbage
+     * collection, and after a deletion.
      *
      * @return the identity of a conflicting object that may still be in use; null if the claim succeeded
      */
     public @Nullable Identity claim(DurableObject durable) {
-        Identity holder = tryClaim(durable);
-        // The holder may be garbage. If the runtime constructs the object, it reuses the holder instead.
-        if (holder != null && Activation.of(holder) == null && saveAndCollect(holder)) {
-            holder = tryClaim(durable);
+        Identity conflict = tryClaim(durable);
+        // The conflicting object may be garbage. If the runtime constructs the new one, it reuses the old one instead.
+        if (conflict != null && Activation.of(conflict) == null) {
+            boolean isCollected = saveAndCollect(conflict);
+            if (isCollected) {
+                conflict = tryClaim(durable);
+            }
         }
         CompletableFuture<@Nullable Void> deletion = beingDeleted.get(durable.identity());
-        if (holder != null && deletion != null) {
+        if (conflict != null && deletion != null) {
             deletion.join();
             return claim(durable);
         }
-        // A deletion may have ended meanwhile.
-        return holder == null ? null : tryClaim(durable);
+        // The conflict may have been a deletion that ended just before the lookup above.
+        return conflict == null ? null : tryClaim(durable);
     }
 
     /**
@@ -121,19 +125,22 @@ public final class Claims {
             @Nullable WeakReference<DurableObject> current, DurableObject claimant, @Nullable Activation activation) {
         DurableObject holder = current == null || isGone(current) ? null : current.get();
         Object applicationObject = holder == null ? null : holder.context().front(); // Null once it is collected.
-        if (holder != null && applicationObject != null && !closeIfProvisional(holder, claimant, activation)) {
-            if (activation != null && !beingDeleted.containsKey(claimant.identity())) {
-                activation.lostTo(applicationObject); // The runtime reuses the holder instead.
+        if (holder != null && applicationObject != null) {
+            boolean hasGivenWay = closeIfProvisional(holder, claimant, activation);
+            if (!hasGivenWay) {
+                if (activation != null && !beingDeleted.containsKey(claimant.identity())) {
+                    activation.lostTo(applicationObject); // The runtime reuses the holder instead.
+                }
+                return false;
             }
-            return false;
         }
         if (beingDeleted.containsKey(claimant.identity())) {
             return false;
         }
         if (holder != null) {
-            holder.context().holdsIdentity(false);
+            holder.context().setHoldsIdentity(false);
         }
-        claimant.context().holdsIdentity(true);
+        claimant.context().setHoldsIdentity(true);
         return true;
     }
 
@@ -182,7 +189,7 @@ public final class Claims {
 
     /** Releases the identity of an object that was closed, or whose construction failed. */
     public void leave(DurableObject durable) {
-        durable.context().holdsIdentity(false);
+        durable.context().setHoldsIdentity(false);
         durables.computeIfPresent(
                 durable.identity(), (identity, current) -> current.refersTo(durable) ? null : current);
     }
@@ -207,10 +214,10 @@ public final class Claims {
      *
      * @return the objects with those identities that are alive or under construction
      */
-    List<DurableObject> keep(Collection<Identity> identities) {
-        CompletableFuture<@Nullable Void> free = new CompletableFuture<>();
+    List<DurableObject> reserve(Collection<Identity> identities) {
+        CompletableFuture<@Nullable Void> freed = new CompletableFuture<>();
         List<DurableObject> alive = new ArrayList<>();
-        for (var other = reserve(identities, free); other != null; other = reserve(identities, free)) {
+        for (var other = tryReserve(identities, freed); other != null; other = tryReserve(identities, freed)) {
             other.join();
         }
         for (Identity each : identities) {
@@ -228,15 +235,15 @@ public final class Claims {
      * Reserves all identities, and returns null. If another deletion has reserved one of them, reserves none, and
      * returns the future of that deletion.
      */
-    private synchronized @Nullable CompletableFuture<@Nullable Void> reserve(
-            Collection<Identity> identities, CompletableFuture<@Nullable Void> free) {
+    private synchronized @Nullable CompletableFuture<@Nullable Void> tryReserve(
+            Collection<Identity> identities, CompletableFuture<@Nullable Void> freed) {
         for (Identity each : identities) {
             CompletableFuture<@Nullable Void> other = beingDeleted.get(each);
             if (other != null) {
                 return other;
             }
         }
-        identities.forEach(each -> beingDeleted.put(each, free));
+        identities.forEach(each -> beingDeleted.put(each, freed));
         return null;
     }
 
@@ -245,16 +252,16 @@ public final class Claims {
      * its claim.
      */
     synchronized void free(Collection<Identity> identities) {
-        Set<CompletableFuture<@Nullable Void>> free = new HashSet<>();
+        Set<CompletableFuture<@Nullable Void>> freed = new HashSet<>();
         for (Identity each : identities) {
             if (beingDeleted.containsKey(each)) {
                 DurableObject durable = alive(each);
                 if (durable == null || durable.context().state() == ObjectState.CLOSED) {
                     durables.remove(each);
                 }
-                free.add(beingDeleted.remove(each));
+                freed.add(beingDeleted.remove(each));
             }
         }
-        free.forEach(each -> each.complete(null));
+        freed.forEach(each -> each.complete(null));
     }
 }

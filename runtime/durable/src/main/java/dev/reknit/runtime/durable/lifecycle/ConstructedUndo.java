@@ -22,7 +22,7 @@ final class ConstructedUndo extends Undo {
     /** Closes the object, and frees its name and key. */
     @Override
     protected void undo(UndoLog log) {
-        ((DurableObject) Objects.requireNonNull(log.takeReference())).origin().constructedInVain();
+        ((DurableObject) Objects.requireNonNull(log.takeReference())).origin().constructionRolledBack();
     }
 
     /** This entry records no write that a commit would have to save. */

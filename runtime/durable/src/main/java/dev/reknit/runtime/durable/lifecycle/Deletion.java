@@ -25,20 +25,23 @@ import java.util.function.LongSupplier;
  * <p>A deletion record that identifies the objects is logged first, so a crash leaves either the intact objects or a
  * deletion that the next opening of the store completes. Then their checkpoints are deleted, and their log records are
  * erased, the deletion record last. Records that new objects with the same identities write come after the deletion
- * record, and are kept.
+ * record, and are kept. What remains is an <i>erasure record</i> for each object, without its name or key, which keeps
+ * a restore from bringing the object back.
+ *
+ * <p>The steps are {@link #begin}, or {@link #resume} for a deletion that is logged already, and then {@link #end}.
  */
 final class Deletion {
 
     private final DurableStore store;
 
     /** The log position of each object's deletion record. */
-    private final Map<Identity, Long> identities = new HashMap<>();
+    private final Map<Identity, Long> positionsByIdentity = new HashMap<>();
 
     /** The same positions, keyed by object <i>number</i>: an id by which journal records refer to an object. */
-    private final Map<Long, Long> numbers = new HashMap<>();
+    private final Map<Long, Long> positionsByNumber = new HashMap<>();
 
-    /** Each appends a record without name or key, which keeps a restore from bringing the object back. */
-    private final List<LongSupplier> erasureRecords = new ArrayList<>();
+    /** Each appends one erasure record, and returns its position. */
+    private final List<LongSupplier> erasureAppends = new ArrayList<>();
 
     Deletion(DurableStore store) {
         this.store = store;
@@ -46,34 +49,41 @@ final class Deletion {
 
     /** Logs the deletion of objects durably. From then on, their states cannot be recovered. */
     void begin(Collection<Identity> all) {
-        Map<Identity, Set<Long>> known = new HashMap<>();
-        all.forEach(each -> known.put(each, numbers(store, each)));
+        Map<Identity, Set<Long>> numbersByIdentity = new HashMap<>();
+        all.forEach(each -> numbersByIdentity.put(each, numbers(store, each)));
         try {
-            addNumbersInJournal(known);
+            addNumbersInJournal(numbersByIdentity);
         } catch (StoreCorruptException damaged) {
-            // An erasure drops the damaged records if the packs replace them, and throws otherwise.
-            store.storage().erase((position, type, data) -> null); // Null keeps a record as it is.
-            addNumbersInJournal(known);
+            dropDamagedRecords();
+            addNumbersInJournal(numbersByIdentity);
         }
+        // Append one deletion record for each object.
         Map<Identity, Long> positions = new HashMap<>();
-        known.forEach((identity, objectNumbers) -> positions.put(
+        numbersByIdentity.forEach((identity, objectNumbers) -> positions.put(
                 identity,
                 store.directory().giveUp(store.storage(), Map.of(identity, objectNumbers), /* erases= */ true)));
         store.storage().awaitDurable(Collections.max(positions.values()));
-        positions.forEach((identity, position) -> resume(identity, known.getOrDefault(identity, Set.of()), position));
+        positions.forEach(
+                (identity, position) -> resume(identity, numbersByIdentity.getOrDefault(identity, Set.of()), position));
     }
 
-    private void addNumbersInJournal(Map<Identity, Set<Long>> known) {
+    /** Rewrites the journal without its damaged records if the packs replace them, and throws otherwise. */
+    private void dropDamagedRecords() {
+        store.storage().erase((position, type, data) -> null); // Null keeps an intact record as it is.
+    }
+
+    /** Adds all numbers that the journal has for these identities, since the indexes may lack some of them. */
+    private void addNumbersInJournal(Map<Identity, Set<Long>> numbersByIdentity) {
         store.storage().read(store.storage().first(), JournalRecord.reader(record -> {
             if (record instanceof JournalRecord.Declared declared) {
                 Declaration declaration = declared.declaration();
-                Set<Long> objectNumbers = known.get(new Identity(declaration.name(), declaration.key()));
+                Set<Long> objectNumbers = numbersByIdentity.get(new Identity(declaration.name(), declaration.key()));
                 if (objectNumbers != null) {
                     objectNumbers.add(declared.object());
                 }
             }
             for (DirectoryItem each : DirectoryItem.in(record)) {
-                Set<Long> objectNumbers = known.get(each.identity());
+                Set<Long> objectNumbers = numbersByIdentity.get(each.identity());
                 if (objectNumbers != null && each.numbers() != null) {
                     objectNumbers.addAll(each.numbers());
                 }
@@ -105,9 +115,9 @@ final class Deletion {
      * @param position the position of the deletion record
      */
     void resume(Identity identity, Collection<Long> objectNumbers, long position) {
-        identities.put(identity, position);
-        erasureRecords.add(() -> JournalRecord.Erasure.append(store.storage(), objectNumbers, position));
-        objectNumbers.forEach(each -> numbers.put(each, position));
+        positionsByIdentity.put(identity, position);
+        erasureAppends.add(() -> JournalRecord.Erasure.append(store.storage(), objectNumbers, position));
+        objectNumbers.forEach(each -> positionsByNumber.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);
     }
@@ -119,13 +129,14 @@ final class Deletion {
      *     deletion
      */
     void end() {
-        erasureRecords.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.storage()::awaitDurable);
+        erasureAppends.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.storage()::awaitDurable);
         store.contents().deleteObsolete();
-        if (!identities.isEmpty()) {
-            store.context().extensions().forEach(each -> each.erase(identities.keySet()));
-            store.storage().erase(RecordErasure.ofObjects(identities, numbers));
-            identities.forEach((identity, position) -> store.index().removed().remove(identity.inLog(), position));
-            store.directory().finished(identities.keySet());
+        if (!positionsByIdentity.isEmpty()) {
+            store.context().extensions().forEach(each -> each.erase(positionsByIdentity.keySet()));
+            store.storage().erase(RecordErasure.ofObjects(positionsByIdentity, positionsByNumber));
+            positionsByIdentity.forEach(
+                    (identity, position) -> store.index().removed().remove(identity.inLog(), position));
+            store.directory().finished(positionsByIdentity.keySet());
         }
     }
 }

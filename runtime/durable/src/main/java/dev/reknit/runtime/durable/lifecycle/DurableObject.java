@@ -184,8 +184,8 @@ public final class DurableObject {
      */
     void removedByUnit() {
         delete();
-        context.removedInUnit(false);
-        store.awaitsTombstone(this);
+        context.setRemovedInUnit(false);
+        store.retainUntilTombstone(this);
     }
 
     /** Closes the object, because its store is closed. */

@@ -56,8 +56,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #open} indexes the files and the journal, and {@link #announce} reports the opening.
  *   <li>{@link #resolveInDoubt} completes the two-phase commits that a crash has interrupted.
  *   <li>{@link #admit} recovers each object at the end of its constructor.
- *   <li>The journal is shortened by {@link #pruneJournal} after checkpoints or, once the store has packs, by
- *       {@link #prunePacked} after compactions.
+ *   <li>The journal is shortened by {@link #pruneJournal} after checkpoints or, once the store has packs, by {@link
+ *       #prunePacked} after compactions. Both first <i>carry</i> the old records that are still needed, which means to
+ *       append them again.
  *   <li>{@link #end} saves the objects when the JVM exits, and {@link #close} when the store is closed.
  * </ol>
  *
@@ -75,21 +76,26 @@ public final class DurableStore {
      */
     private static final int OBJECTS_PER_CHECKPOINT = 64;
 
+    /** The state and services that the store shares with its objects. */
     private final StoreContext context;
+
     private final String name;
+    /** The underlying storage: the journal and the files. */
     private final Store store;
+
     private final Environment environment;
 
     /** Knows where each stored object is. The next four fields are its components. */
-    private final StoreIndex contents;
+    private final StoreIndex storeIndex;
 
     /** The journal records of each object. */
-    private final LogIndex index;
+    private final LogIndex logIndex;
 
+    /** The checkpoint files that exist. */
     private final CheckpointIndex checkpointIndex;
 
-    /** The journal's record of the checkpoints and deletions; {@code checkpointIndex} has the files that exist. */
-    private final CheckpointDirectory directory;
+    /** The journal's record of the checkpoint files and deletions. */
+    private final CheckpointDirectory checkpointDirectory;
 
     private final FormerNameResolver resolver;
     private final OtherStores otherStores;
@@ -126,14 +132,14 @@ public final class DurableStore {
         this.store = context.storage();
         this.environment = context.environment();
         this.writer = context.writer();
-        this.contents = context.contents();
-        this.index = contents.log();
-        this.checkpointIndex = contents.files();
-        this.directory = contents.directory();
-        this.resolver = contents.resolver();
+        this.storeIndex = context.contents();
+        this.logIndex = storeIndex.log();
+        this.checkpointIndex = storeIndex.files();
+        this.checkpointDirectory = storeIndex.directory();
+        this.resolver = storeIndex.resolver();
         this.claims = new Claims(resolver);
         this.unclaimed = new UnclaimedNames(context);
-        this.sharedUnits = new SharedUnits(name, store, index);
+        this.sharedUnits = new SharedUnits(name, store, logIndex);
         this.lifetimes = new LoggedLifetimes(store, environment);
     }
 
@@ -205,7 +211,7 @@ public final class DurableStore {
 
     /** Builds the index, the failure history and the lifetimes in one pass over the files and the journal. */
     private void buildIndex() {
-        contents.build(
+        storeIndex.build(
                 file -> context.failureHistory().take(file.header(), file.position()), (position, type, data) -> {
                     context.failureHistory().read(position, type, data.duplicate());
                     lifetimes.read(position, type, data);
@@ -214,13 +220,14 @@ public final class DurableStore {
 
     /** Throws if a pack is missing. Damaged or missing checkpoint files are only reported. */
     private void checkFiles() {
-        List<Flaw> missingPacks = contents.finder().missing();
+        List<Flaw> missingPacks = storeIndex.finder().missing();
         if (!missingPacks.isEmpty()) {
             throw new StoreCorruptException(store.toString(), missingPacks.get(0));
         }
-        contents.damaged()
+        storeIndex
+                .damaged()
                 .forEach((number, why) -> environment.publish(new CheckpointEvent.Damaged(name, number, number, why)));
-        contents.missingCheckpoints().forEach(this::reportMissing);
+        storeIndex.missingCheckpoints().forEach(this::reportMissing);
     }
 
     private void reportMissing(MissingCheckpoint missing) {
@@ -230,13 +237,14 @@ public final class DurableStore {
 
     /** Appends the files that the journal does not list, the start of this run, and the number of the newest pack. */
     private void recordOpening() {
-        directory.complete(store, checkpointIndex);
+        checkpointDirectory.complete(store, checkpointIndex);
         // The store of a single object records no run, so that loading and releasing the object write nothing.
         if (!context.isOfOneObject()) {
             context.failureHistory().begin(store);
         }
-        if (contents.finder().isAny()) { // The store has packs. A later reader must notice if the newest is missing.
-            long unused = contents.leases().current().announce(store);
+        boolean hasPacks = storeIndex.finder().isAny();
+        if (hasPacks) { // A later reader must notice if the newest pack is missing.
+            long unused = storeIndex.leases().current().announce(store);
         }
     }
 
@@ -246,7 +254,7 @@ public final class DurableStore {
         lifetimes.begin();
         if (environment.wants(StoreEvent.Opened.class)) {
             environment.publish(new StoreEvent.Opened(
-                    name, store.toString(), checkpointIndex.objects(), index.entries(), loadNanos));
+                    name, store.toString(), checkpointIndex.objects(), logIndex.entries(), loadNanos));
         }
     }
 
@@ -256,7 +264,7 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        sharedUnits.settle(other -> openDecidingStore(other, loader));
+        sharedUnits.resolveAndForget(other -> openDecidingStore(other, loader));
         completeRemovals();
     }
 
@@ -293,9 +301,9 @@ public final class DurableStore {
         InstanceLock lock = durable.context().lock();
         lock.lock(); // Lock first, so that a thread which finds the claim can wait for the recovery.
         try {
-            Identity other = claim.apply(durable);
-            if (other != null) {
-                return other;
+            Identity conflict = claim.apply(durable);
+            if (conflict != null) {
+                return conflict;
             }
             // A running checkpoint of the object's predecessor could delete files that recovery reads.
             writer.awaitClosedObjects();
@@ -308,7 +316,7 @@ public final class DurableStore {
             if (type.recover() == Recover.AUTO || !context.hasAnythingOf(object.identity())) {
                 NestedRecoveries.recover(durable, object.self());
             } else {
-                durable.context().awaitRecovery();
+                durable.context().rejectCallsUntilRecovered();
             }
             durable.context().extensions().forEach(ObjectExtension::constructorReturned);
             return null;
@@ -321,15 +329,15 @@ public final class DurableStore {
     }
 
     /** Records the former names of a recovered object, before any further record of it is written. */
-    void recordFormerNames(ObjectContext durable, List<String> formerNames) {
-        CheckpointDirectory.Entry entry = directory.find(durable.identity());
+    void recordFormerNames(ObjectContext object, List<String> formerNames) {
+        CheckpointDirectory.Entry entry = checkpointDirectory.find(object.identity());
         boolean areRecorded =
                 entry == null ? formerNames.isEmpty() : entry.formerNames().containsAll(formerNames);
         if (!areRecorded) {
-            CheckpointDirectory.Entry before = resolver.entry(durable.identity());
-            long number = before == null ? durable.log().number() : before.number();
-            long unused = directory.enter(
-                    store, durable.identity(), new CheckpointDirectory.Entry(number, formerNames, List.of()));
+            CheckpointDirectory.Entry before = resolver.entry(object.identity());
+            long number = before == null ? object.log().number() : before.number();
+            long unused = checkpointDirectory.enter(
+                    store, object.identity(), new CheckpointDirectory.Entry(number, formerNames, List.of()));
         }
     }
 
@@ -382,7 +390,7 @@ public final class DurableStore {
         // Let the extensions reject the deletion before anything is changed.
         CheckpointWriter.join(
                 submit(() -> context.extensions().forEach(each -> each.checkErasable(Set.copyOf(identities)))));
-        List<DurableObject> alive = claims.keep(identities); // Blocks new claims until claims.free.
+        List<DurableObject> alive = claims.reserve(identities); // Blocks new claims until claims.free.
         CompletableFuture<@Nullable Void> deleted;
         try {
             alive.forEach(DurableObject::delete);
@@ -418,14 +426,16 @@ public final class DurableStore {
     /** Deletes obsolete files, and completes the erasures that were interrupted. */
     public void finishDeletions() {
         Deletion deletion = new Deletion(this);
-        directory.unfinished().forEach(each -> deletion.resume(each.identity(), each.numbers(), each.position()));
+        checkpointDirectory
+                .unfinished()
+                .forEach(each -> deletion.resume(each.identity(), each.numbers(), each.position()));
         deletion.end();
     }
 
     // ---- removals
 
     /** Keeps an object that a transaction has removed, until the journal has its removal record (tombstone). */
-    void awaitsTombstone(DurableObject removed) {
+    void retainUntilTombstone(DurableObject removed) {
         Object self = removed.context().front();
         if (self != null) {
             awaitingTombstones.put(removed, self);
@@ -461,7 +471,7 @@ public final class DurableStore {
             new Removal(this, List.of(identity)).complete();
             awaitingTombstones
                     .keySet()
-                    .removeIf(each -> !index.isRemovalPending(each.log().number()));
+                    .removeIf(each -> !logIndex.isRemovalPending(each.log().number()));
         }
     }
 
@@ -470,7 +480,7 @@ public final class DurableStore {
     }
 
     private List<Identity> pendingRemovals() {
-        var pending = index.pendingRemovals();
+        var pending = logIndex.pendingRemovals();
         return pending.isEmpty()
                 ? List.of()
                 : pending.stream().map(Identity::of).toList();
@@ -489,31 +499,31 @@ public final class DurableStore {
 
     /** Prunes the journal that checkpoint files have replaced. Called by the checkpoint writer. */
     void pruneJournal() {
-        boolean hasPacks = !contents.leases().current().all().isEmpty();
+        boolean hasPacks = !storeIndex.leases().current().all().isEmpty();
         if (hasPacks) {
-            return; // In a store with packs, only the log that the packs replace may be pruned.
+            return; // Only prunePacked may prune such a journal.
         }
         unprunedCheckpoints++;
-        if (unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < index.size() + checkpointIndex.objects()) {
+        if (unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < logIndex.size() + checkpointIndex.objects()) {
             return;
         }
         unprunedCheckpoints = 0;
-        contents.deleteObsolete();
-        long needed = checkpointIndex.neededFrom(index, settled());
+        storeIndex.deleteObsolete();
+        long needed = checkpointIndex.neededFrom(logIndex, settled());
         context.extensions().forEach(each -> each.pruning(needed));
-        // To carry a record is to append it again, so that it survives the pruning.
         sharedUnits.carry(needed, this::contextIfOpen);
         lifetimes.carry(needed);
-        store.prune(directory.carriedBefore(store, needed)); // The directory may carry its entries, or lower the limit.
+        // The directory either carries its entries, or lowers the limit to keep them.
+        store.prune(checkpointDirectory.carriedBefore(store, needed));
     }
 
     /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
     public void prunePacked(long before) {
-        contents.deleteObsolete();
+        storeIndex.deleteObsolete();
         sharedUnits.carry(before, this::contextIfOpen);
         lifetimes.carry(before);
-        directory.carryPast(store, before);
-        context.failureHistory().carry(store);
+        checkpointDirectory.carryPast(store, before);
+        context.failureHistory().carry(store); // Checkpoint files repeat this history, but packs do not.
         store.prune(before);
     }
 
@@ -533,19 +543,19 @@ public final class DurableStore {
      * first, because a writer marks its log as unsettled before it appends a record.
      */
     public long settled() {
-        long end = store.durable() + 1;
+        long limit = store.durable() + 1;
         for (DurableObject each : claims.all()) {
-            long from = each.log().unsettledFrom();
-            end = from == 0 ? end : Math.min(end, from);
+            long from = each.log().unsettledFrom(); // 0 unless the object is appending a record.
+            limit = from == 0 ? limit : Math.min(limit, from);
         }
-        return end;
+        return limit;
     }
 
     // ---- shutdown
 
     /**
-     * Checkpoints the changed objects at shutdown. The objects stay open, since calls may continue until the process
-     * exits.
+     * Checkpoints the changed objects when the JVM exits. The objects stay open, since calls may continue until the
+     * process exits.
      */
     public synchronized void end() {
         if (!isClosed()) {
@@ -644,7 +654,7 @@ public final class DurableStore {
 
     /** Returns all objects that have a saved state. */
     public Set<Identity> identities() {
-        return new HashSet<>(contents.after(new Identity("", null), Integer.MAX_VALUE, any -> true));
+        return new HashSet<>(storeIndex.after(new Identity("", null), Integer.MAX_VALUE, any -> true));
     }
 
     public StoreContext context() {
@@ -653,7 +663,7 @@ public final class DurableStore {
 
     /** Returns the index of all stored objects: in files, in packs and in the journal. */
     public StoreIndex contents() {
-        return contents;
+        return storeIndex;
     }
 
     public Claims claims() {
@@ -670,7 +680,7 @@ public final class DurableStore {
 
     /** Returns the index of the journal alone. */
     public LogIndex index() {
-        return index;
+        return logIndex;
     }
 
     public CheckpointIndex checkpointIndex() {
@@ -678,7 +688,7 @@ public final class DurableStore {
     }
 
     CheckpointDirectory directory() {
-        return directory;
+        return checkpointDirectory;
     }
 
     FormerNameResolver resolver() {

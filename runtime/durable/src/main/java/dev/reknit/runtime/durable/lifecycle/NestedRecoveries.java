@@ -54,7 +54,7 @@ public final class NestedRecoveries {
         if (enclosing == null || enclosing.depth <= MAX_DEPTH) {
             durable.recover(self);
         } else {
-            durable.context().awaitRecovery();
+            durable.context().rejectCallsUntilRecovered();
             enclosing.postponed.add(() -> durable.recover(self));
         }
     }

@@ -21,18 +21,19 @@ import org.jspecify.annotations.Nullable;
  * unless it was used, it yields its identity to an object that the application constructs. An object that a transaction
  * constructed commits or rolls back with that transaction.
  *
- * <p>For example, a recovered order refers to a customer that is not loaded:
+ * <p>The flags that make an object provisional are in its {@code ObjectContext}. For example, a recovered order refers
+ * to a customer that is not loaded:
  *
  * <ol>
- *   <li>Recovery constructs a provisional customer ({@link #madeForAnother}), which remembers the order
+ *   <li>Recovery constructs a provisional customer ({@link #constructedForReference}), which remembers the order
  *       ({@link #referredToBy}).
- *   <li>The application constructs the same customer. The provisional one {@link #givesWay}, and passes the order on to
- *       it.
+ *   <li>The application constructs the same customer. {@link #givesWay} closes the provisional one, and passes the
+ *       order on to the new one.
  *   <li>{@link #constructedByApplication} redirects the order's reference to the new customer.
  * </ol>
  *
- * <p>A <i>unit</i> is a transaction. If the one that constructed the object fails, {@link #constructedInVain} closes
- * the object and frees its identity, or leaves that to {@link #resolved} if the outcome is in doubt.
+ * <p>A <i>unit</i> is a transaction. If the one that constructed the object fails, {@link #constructionRolledBack}
+ * closes the object and frees its identity, or leaves that to {@link #resolved} if the outcome is in doubt.
  */
 public final class ObjectOrigin {
     private final DurableObject durable;
@@ -62,7 +63,7 @@ public final class ObjectOrigin {
         this.durable = durable;
         this.byContainer = byContainer;
         if (byContainer) {
-            durable.context().provisional();
+            durable.context().markProvisional();
         }
     }
 
@@ -74,7 +75,7 @@ public final class ObjectOrigin {
 
     /** Notes that {@code Checkpoints.get} has constructed or reused the object. */
     void obtainedByKey() {
-        durable.context().obtainedByKey();
+        durable.context().markObtainedByKey();
         factoryReturned();
     }
 
@@ -84,8 +85,8 @@ public final class ObjectOrigin {
     }
 
     /** Notes that the recovery of another object has constructed this one, to resolve a reference. */
-    public void madeForAnother() {
-        durable.context().provisional();
+    public void constructedForReference() {
+        durable.context().markProvisional();
         factoryReturned();
     }
 
@@ -107,23 +108,23 @@ public final class ObjectOrigin {
     }
 
     /** Notes that the object got a state which an earlier release saved with another object. */
-    public void tookOver() {
+    public void markStateAdopted() {
         hasAdoptedState = true;
         durable.context().measures().changed();
     }
 
     /** Inherits the origin that the same Java object had before it was reloaded. */
-    public void succeed(ObjectOrigin earlier) {
-        if (earlier.isObtainedByKey()) {
-            durable.context().obtainedByKey();
+    public void succeed(ObjectOrigin beforeReload) {
+        if (beforeReload.isObtainedByKey()) {
+            durable.context().markObtainedByKey();
         }
         // Only an object that was constructed to resolve a reference, and is still unused, stays provisional.
-        if (earlier.isProvisional()
-                && !earlier.byContainer
-                && !earlier.durable.checkpointer().isUsed()) {
-            durable.context().provisional();
+        if (beforeReload.isProvisional()
+                && !beforeReload.byContainer
+                && !beforeReload.durable.checkpointer().isUsed()) {
+            durable.context().markProvisional();
         }
-        earlier.referring().forEach(this::addReferring);
+        beforeReload.referring().forEach(this::addReferring);
     }
 
     // ---- replacing a provisional object
@@ -158,26 +159,27 @@ public final class ObjectOrigin {
     }
 
     /**
-     * Re-encodes and reloads an object, so that its references lead to the application's objects instead of the
-     * provisional ones.
+     * Makes the references of an object lead to the application's objects instead of the provisional ones. Encodes the
+     * object and decodes it again: a reference to a durable object is saved as its identity, which now finds the new
+     * object.
      */
-    private static void redirectReferences(DurableObject durable) {
-        Object self = durable.object();
+    private static void redirectReferences(DurableObject referrer) {
+        Object self = referrer.object();
         if (self == null) {
             return;
         }
-        durable.lock().lock();
+        referrer.lock().lock();
         try {
-            GraphDecoding decoding = new GraphDecoding(durable.context().types());
+            GraphDecoding decoding = new GraphDecoding(referrer.context().types());
             GraphEncoding encoding = new GraphEncoding(
-                    ObjectTable.lookingOn(), // A table that leaves the marks of the parts unchanged.
+                    ObjectTable.lookingOn(), // A temporary table, which does not take over the tracking of the parts.
                     (type, bytes, length) -> decoding.record(type, Arrays.copyOf(bytes, length)));
             long number = encoding.root(self);
             encoding.finish();
             decoding.fill(self, number);
-            durable.unsaved().pending().replaced();
+            referrer.unsaved().pending().replaced(); // The next save has the whole state.
         } finally {
-            durable.lock().unlock();
+            referrer.lock().unlock();
         }
     }
 
@@ -212,7 +214,7 @@ public final class ObjectOrigin {
      * Frees the identity after the transaction that constructed the object has failed, so that a retry can construct
      * the object again.
      */
-    void constructedInVain() {
+    void constructionRolledBack() {
         rolledBack = true;
         if (durable.context().state() != ObjectState.IN_DOUBT) {
             resolved();

@@ -340,50 +340,50 @@ public final class Recovery implements ReplayListener {
      * Writes the decoded state into the object, reports what does not fit its classes, and notes where the replay
      * begins. The root and hash of the base apply only if the journal had no newer state.
      */
-    private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file, long baseRoot, long baseHash) {
+    private void fill(LoggedCheckpoints newer, @Nullable StoredCheckpoint file, long baseRoot, long baseHash) {
         GraphDecoding decoding = Objects.requireNonNull(this.decoding);
-        decoding.fill(self, newest.isAny() ? newest.root() : baseRoot);
+        decoding.fill(self, newer.isAny() ? newer.root() : baseRoot);
         partsByNumber = decoding::find;
         for (ObjectExtension each : object.extensions()) {
             each.decoded(decoding);
         }
         checkAgainstClasses(decoding);
         // Note where the replay begins.
-        position = newest.position();
+        position = newer.position();
         isFilled = true;
-        hash = newest.isAny() ? newest.hash() : baseHash;
-        redoneCalls = newest.calls();
+        hash = newer.isAny() ? newer.hash() : baseHash;
+        redoneCalls = newer.calls();
         // The size of the journal since the base, relative to that of the state, decides when a checkpoint is due.
-        callJournal.unsaved().volume().add(newest.calls(), newest.bytes());
-        callJournal.unsaved().volume().image(newest.wholeBytes());
+        callJournal.unsaved().volume().add(newer.calls(), newer.bytes());
+        callJournal.unsaved().volume().setImageBytes(newer.wholeBytes());
         if (clusterCalls.isEmpty()) {
-            resumeIncrementalSaves(decoding, newest, file);
+            resumeIncrementalSaves(decoding, newer, file);
         } else {
-            replayClusterCalls(newest); // The next save has the whole state.
+            replayClusterCalls(newer); // The next save has the whole state.
         }
     }
 
     /** Lets the next save build on the loaded state, if that is possible. */
     private void resumeIncrementalSaves(
-            GraphDecoding decoding, LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
+            GraphDecoding decoding, LoggedCheckpoints newer, @Nullable StoredCheckpoint file) {
         // Gives the table the stored part numbers, unless a class has changed.
         boolean keepsNumbers = decoding.know(callJournal.unsaved().table());
-        if (keepsNumbers && canBuildOn(newest, file)) {
-            callJournal.resume(decoding, file, position, /* inJournal= */ newest.isAny() || file == null);
+        if (keepsNumbers && canBuildOn(newer, file)) {
+            callJournal.resume(decoding, file, position, /* inJournal= */ newer.isAny() || file == null);
         }
     }
 
     /** Returns whether later changes may refer to the loaded state as their base. */
-    private boolean canBuildOn(LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
-        return newest.gap() == 0 && position > 0 && (file == null || !file.isUnderFormerName());
+    private boolean canBuildOn(LoggedCheckpoints newer, @Nullable StoredCheckpoint file) {
+        return newer.gap() == 0 && position > 0 && (file == null || !file.isUnderFormerName());
     }
 
     /**
      * Replays the calls that a cluster had logged after the checkpoint, unless a later state exists. No increment may
      * build on a checkpoint with such calls, so any later state is complete and includes them.
      */
-    private void replayClusterCalls(LoggedCheckpoints newest) {
-        if (newest.isAny()) {
+    private void replayClusterCalls(LoggedCheckpoints newer) {
+        if (newer.isAny()) {
             clusterCalls.clear();
             return;
         }

@@ -16,13 +16,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Removes an object by appending a tombstone to the log. Unlike a {@link Deletion}, it does not erase the object's
  * data, which stays on disk until compaction drops it.
+ *
+ * <p>A removal first reserves the object's identities in {@link Claims}, so that no new object recovers the old state.
+ * The thread that ends the removal frees them: the checkpoint writer if there are files to discard, and otherwise the
+ * caller.
  */
 final class Removal {
     private final DurableStore store;
 
-    /** The object under its name and its former names. */
+    /** The object under its current name, followed by the former names that its class declares. */
     private final List<Identity> identities;
 
+    /** Whether the object had unsaved changes or stored data. A field, since the checkpoint writer may set it. */
     private boolean existed;
 
     Removal(DurableStore store, List<Identity> identities) {
@@ -34,14 +39,14 @@ final class Removal {
     boolean run() {
         store.storage().checkAvailable();
         store.throttle(); // May wait for a compaction.
-        List<DurableObject> live = store.claims().keep(identities); // Blocks new claims until they are freed.
+        List<DurableObject> live = store.claims().reserve(identities);
         return remove(live);
     }
 
     /** Appends the tombstone for a removal that a transaction has committed, unless another thread has done so. */
     void complete() {
         store.storage().checkAvailable();
-        List<DurableObject> live = store.claims().keep(identities); // Blocks new claims until they are freed.
+        List<DurableObject> live = store.claims().reserve(identities);
         // An object that is still open will be closed by its transaction, which then calls this again.
         if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
             boolean unused = remove(live);
@@ -62,8 +67,9 @@ final class Removal {
             live.forEach(each -> InDoubtUnit.checkReleasable(each.context()));
             live.stream().filter(each -> !isClosedByUnit(each)).forEach(DurableObject::delete);
             store.writer().awaitClosedObjects();
-            if (identities.stream()
-                    .allMatch(each -> store.checkpointIndex().of(each).isEmpty())) {
+            boolean hasNoFiles = identities.stream()
+                    .allMatch(each -> store.checkpointIndex().of(each).isEmpty());
+            if (hasNoFiles) {
                 appendTombstones();
             } else {
                 withFiles = store.submit(this::removeWithFiles);
@@ -95,6 +101,7 @@ final class Removal {
     private void appendTombstones() {
         Identity current = identities.get(0);
         Map<Identity, Set<Long>> found = new LinkedHashMap<>();
+        // The other identities under which the store may have data of the object. Each of them gets a tombstone.
         List<Identity> aliases = store.resolver().aliases(current);
         Stream.concat(identities.stream(), aliases.stream())
                 .filter(each -> aliases.contains(each) || store.contents().has(each))
@@ -102,7 +109,8 @@ final class Removal {
         if (!found.isEmpty()) {
             existed = true;
             found.keySet().forEach(identity -> store.context().extensions().forEach(each -> each.removing(identity)));
-            long position = store.directory().giveUp(store.storage(), found, /* erases= */ false);
+            long position =
+                    store.directory().giveUp(store.storage(), found, /* erases= */ false); // Appends the record.
             store.resolver().forget(current);
             store.storage().awaitDurable(position);
             store.context().extensions().forEach(StoreExtension::removed);

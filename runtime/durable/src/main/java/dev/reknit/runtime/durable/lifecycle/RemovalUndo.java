@@ -22,12 +22,12 @@ public final class RemovalUndo extends Undo {
         log.begin(1, 0); // An entry with one reference and no primitive value.
         log.put(object);
         log.end(REMOVED);
-        object.removedInUnit(true);
+        object.setRemovedInUnit(true);
     }
 
     @Override
     protected void undo(UndoLog log) {
-        ((ObjectContext) Objects.requireNonNull(log.takeReference())).removedInUnit(false);
+        ((ObjectContext) Objects.requireNonNull(log.takeReference())).setRemovedInUnit(false);
     }
 
     /** This entry records no write that a commit would have to save. */

@@ -37,11 +37,17 @@ public abstract class StoreHome implements ObjectHome {
             return null;
         }
         ObjectContext context = alive.context();
-        boolean hasEnded = context.state() == ObjectState.CLOSED && !context.reloads();
-        return hasEnded || (context.isProvisional() && replacesProvisional) ? null : context.front();
+        boolean isClosedForGood = context.state() == ObjectState.CLOSED && !context.reloads();
+        if (isClosedForGood || (context.isProvisional() && replacesProvisional)) {
+            return null;
+        }
+        return context.front(); // The application's object, or the proxy of its replicas.
     }
 
-    /** Completes an object's recovery, and wraps it for the cache; null if it has another identity. */
+    /**
+     * Completes an object's recovery, and wraps it for the cache; null if it has another identity. This home needs
+     * neither the key nor the factory, since its cache entries never construct an object again.
+     */
     @Override
     public @Nullable CachedObject adopt(Object object, Identity identity, Object key, Function<Object, ?> factory) {
         DurableObject durable = DurableObject.of(object);
@@ -56,12 +62,12 @@ public abstract class StoreHome implements ObjectHome {
                 durable.recover(Objects.requireNonNull(context.object()));
             }
         } finally {
-            if (context.state() == ObjectState.FAILED) {
+            if (context.state() == ObjectState.FAILED) { // Frees the identity, so that a later request tries again.
                 durable.store().claims().leave(durable);
             }
         }
-        if (context.state() == ObjectState.FAILED) {
-            throw new StateRecoveryException(identity + " cannot be used: " + context.ending(), null);
+        if (context.state() == ObjectState.FAILED) { // An earlier recovery has failed, or that of another thread.
+            throw new StateRecoveryException(identity + " cannot be used: " + context.whyNotReady(), null);
         }
         return new Cached(object, durable);
     }

@@ -50,9 +50,9 @@ public final class Durables {
     /** The cache of each store, by the name of the store. */
     private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
 
-    /** Whether {@link #stores} has registered the callbacks for closing. */
+    /** Whether {@link #stores} has been called before. */
     @GuardedBy("this")
-    private boolean closesWithStores;
+    private boolean isSetUp;
 
     private volatile boolean isDetached;
     private volatile @Nullable Consumer<DurableObject> observer;
@@ -112,7 +112,7 @@ public final class Durables {
             hazards.check(type.type(), /* replicated= */ true);
             checkReplicable(type);
         }
-        if (identity != null) {
+        if (identity != null) { // Null if the key is null.
             ObjectHome home = homes.of(type);
             Identity conflict =
                     home.admit(new NewObject(self, type, identity, /* byContainer= */ true, /* replicas= */ null));
@@ -122,19 +122,19 @@ public final class Durables {
         }
         String why = replicated ? whyNotReplicated(identity) : whyNotDurable(identity);
         NotDurableClasses.report(environment, self.getClass(), why);
-        if (replicated) {
+        if (replicated) { // Calls would change this instance alone, so they are rejected.
             InstanceLock.of(self).refuse(self.getClass().getName() + " " + why);
         }
     }
 
     private void admit(NewObject object) {
-        Identity other = homes.of(object.type()).admit(object);
-        if (other != null) {
-            throw new IllegalStateException(
-                    "There is an object " + other + " in store " + object.type().store()
-                            + " already. Only one may be alive: reuse it, or give the new one another @Key. If it is no"
-                            + " longer used, it has not been garbage collected yet; call Checkpoints.release with an"
-                            + " object when you are done with it");
+        Identity conflict = homes.of(object.type()).admit(object);
+        if (conflict != null) {
+            throw new IllegalStateException("There is an object " + conflict + " in store "
+                    + object.type().store()
+                    + " already. Only one may be alive: reuse it, or give the new one another @Key. If it is no"
+                    + " longer used, it has not been garbage collected yet; call Checkpoints.release with an"
+                    + " object when you are done with it");
         }
         DurableObject durable = DurableObject.of(object.self());
         if (durable != null) {
@@ -148,7 +148,8 @@ public final class Durables {
      */
     private DurableObject assemble(NewObject object, DurableStore store) {
         DurableClass type = object.type();
-        // A shared object logs effects, because otherwise every process would have to run its commands again.
+        // An object is shared if it is in a shared store, and is being loaded as a movable object or is one already.
+        // It logs effects, because otherwise every process would have to run its commands again.
         boolean isShared = store.context().isOfOneObject()
                 && (Activation.isMovable(object.identity()) || MovableObject.of(object.self()) != null);
         boolean logsEffects = (type.logsEffects() || isShared) && object.replicas() == null;
@@ -257,12 +258,14 @@ public final class Durables {
         return environment;
     }
 
-    /** Returns the environment's stores. On first use, registers to be notified when they are closed. */
+    /**
+     * Returns the environment's stores. The first call also completes the setup that only stores need: the callbacks
+     * for closing them, and the {@link StateTransfer} by which pools copy the state of one durable object to another.
+     */
     private synchronized Stores stores() {
         Stores all = Stores.of(environment);
-        if (!closesWithStores) {
-            closesWithStores = true;
-            // Registers the means by which pools copy the state of one durable object to another.
+        if (!isSetUp) {
+            isSetUp = true;
             StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
             all.beforeClosing(this::close);
             all.atEnd(() -> homes.openStores().forEach(DurableStore::end));

@@ -54,7 +54,7 @@ public final class KeyedObjects {
     /**
      * The cached objects, indexed by the keys as callers pass them, so that a hit needs no conversion or allocation.
      */
-    private final Map<Object, ObjectCache.Entry> cached = new ConcurrentHashMap<>();
+    private final Map<Object, ObjectCache.Entry> entries = new ConcurrentHashMap<>();
 
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
     /** The search for unloaded objects with undelivered messages; null until it is started. */
@@ -100,7 +100,7 @@ public final class KeyedObjects {
             return durables.home(type).exists(type, identity(key)) ? get(key, factory, /* creates= */ true) : null;
         }
         while (true) {
-            ObjectCache.Entry entry = findOpenEntry(key);
+            ObjectCache.Entry entry = findEntryOrDropClosed(key);
             if (entry != null) {
                 cache.touch(entry);
                 if (factory != null) {
@@ -110,10 +110,9 @@ public final class KeyedObjects {
             }
             // A cache miss: load the object, or wait for the thread that is loading it.
             Identity identity = identity(key);
-            Activation activation = new Activation(
-                    identity,
-                    /* replacesProvisional= */ factory != null || registeredFactory != null,
-                    /* movable= */ true);
+            // A factory takes precedence over a provisional object, which a container or a recovery has constructed.
+            boolean replacesProvisional = factory != null || registeredFactory != null;
+            Activation activation = new Activation(identity, replacesProvisional, /* movable= */ true);
             Activation other = loading.putIfAbsent(identity, activation);
             if (other == null) {
                 try {
@@ -133,8 +132,8 @@ public final class KeyedObjects {
     }
 
     /** Returns the cached entry of a key, or null. Removes the entry if its object has been closed. */
-    private ObjectCache.@Nullable Entry findOpenEntry(Object key) {
-        ObjectCache.Entry entry = cached.get(key);
+    private ObjectCache.@Nullable Entry findEntryOrDropClosed(Object key) {
+        ObjectCache.Entry entry = entries.get(key);
         if (entry != null && entry.cached().isClosed()) {
             cache.remove(entry);
             return null;
@@ -154,8 +153,10 @@ public final class KeyedObjects {
         }
         if (creates) {
             object.obtained();
-        } else if ((!entry.isStored() || object.isRemovableElsewhere()) && !object.isBeingSaved()) {
-            // Nothing here proves that the object exists, so ask the store.
+            return object.object();
+        }
+        boolean isKnownToExist = (entry.isStored() && !object.isRemovableElsewhere()) || object.isBeingSaved();
+        if (!isKnownToExist) {
             if (!durables.home(type).exists(type, identity(key))) {
                 return null;
             }
@@ -190,7 +191,7 @@ public final class KeyedObjects {
                     + Objects.toString(JournalOwner.of(object), "an object that is not durable")
                     + ". Construct that class, and assign the key to its @Key field unchanged");
         }
-        ObjectCache.Entry entry = new ObjectCache.Entry(cached, key, adopted);
+        ObjectCache.Entry entry = new ObjectCache.Entry(entries, key, adopted);
         cache.add(entry);
         return entry;
     }
@@ -248,7 +249,7 @@ public final class KeyedObjects {
                 TransactionUnit.join(removalGate());
             }
         }
-        AtomicUnit unit = runningUnit();
+        AtomicUnit unit = runningUnit(); // Joining a database transaction has begun a unit, if there was none.
         return unit == null
                 ? home.remove(type, identity(key))
                 : home.removeInUnit(identity(key), unit, () -> get(key, null, /* creates= */ false));
@@ -258,6 +259,7 @@ public final class KeyedObjects {
         return UndoLog.current() == null ? null : AtomicUnit.current();
     }
 
+    /** Returns a gate for {@link #remove}. Joining a transaction needs a gate, and this class is not woven. */
     private CheckpointGate removalGate() {
         CheckpointGate gate = removalGate;
         if (gate == null) {
@@ -301,6 +303,7 @@ public final class KeyedObjects {
         if (replicated || OutboxFields.of(type).isEmpty() || sweep.get() != null || !canConstruct) {
             return;
         }
+        // A factory that is passed to get takes precedence, so the sweep passes none once one is registered.
         OutboxSweep created = new OutboxSweep(
                 durables.home(type),
                 durables.environment(),

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the recently used objects of one store reachable, up to a size and an idle time. Eviction only drops this
- * reference, so an object that is still in use remains the one object of its key. An object is weighed again after each
- * call that has made it grow. Thread-safe.
+ * reference, so an object that is still in use remains the one object of its key. An object is weighed again once it
+ * has grown by half. Thread-safe.
  *
  * <p>An object that may have unsaved changes is <i>pinned</i>: it stays in memory even after its eviction. {@link
  * PinnedObjects} limits the memory of these.
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Lookups use the map of the object's class, to which each entry refers. The Caffeine cache {@code entries} only
  * decides what to evict, and {@link #evicted} then removes the entry from that map. Evicting or unpinning may save an
  * object, and so may wait. {@link #used} runs within calls, and therefore only notes the work; {@link #maintain} does
- * it once the thread's calls have ended.
+ * it once the thread's calls have ended, or else at the next request ({@link #maintainIfDue}).
  */
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
@@ -77,8 +77,8 @@ final class ObjectCache {
         }
 
         /**
-         * Returns whether the store is known to contain the object. Once true, this remains valid until the object is
-         * closed.
+         * Returns whether {@link KeyedObjects} has found the object in the store. Once true, this remains valid until
+         * the object is closed.
          */
         boolean isStored() {
             return isStored;
@@ -150,17 +150,17 @@ final class ObjectCache {
      */
     private void used(Entry entry) {
         CachedObject object = entry.cached;
-        boolean isDue = false;
+        boolean needsMaintenance = false;
         if (!entry.isEvicted && !entry.awaitsReweighing && hasGrownByHalf(entry)) {
             entry.awaitsReweighing = true;
             grown.add(entry);
-            isDue = true;
+            needsMaintenance = true;
         }
         if (object.isPinned()) {
-            isDue |= pinned.usedByThisThread(
-                    entry.pin, entry.isEvicted ? heapBytes(object) : 0, object.hasUnsavedChanges());
+            long bytesOutsideCache = entry.isEvicted ? heapBytes(object) : 0;
+            needsMaintenance |= pinned.noteUse(entry.pin, bytesOutsideCache, object.hasUnsavedChanges());
         }
-        if (isDue) {
+        if (needsMaintenance) {
             maintenanceDue = true;
             if (!UndoLog.isOutside()) {
                 UndoLog.afterScopes(maintain);
@@ -204,10 +204,13 @@ final class ObjectCache {
         entry.isEvicted = true;
         entry.map.remove(entry.key, entry);
         object.evicted();
-        if (object.isPinned() && pinned.evicted(entry.pin, heapBytes(object), object.hasUnsavedChanges())) {
-            maintenanceDue = true;
+        if (object.isPinned()) {
+            boolean needsTrim = pinned.noteEviction(entry.pin, heapBytes(object), object.hasUnsavedChanges());
+            if (needsTrim) {
+                maintenanceDue = true;
+            }
         }
-        Reference.reachabilityFence(entry);
+        Reference.reachabilityFence(entry); // The pin refers to the entry only weakly.
     }
 
     /**

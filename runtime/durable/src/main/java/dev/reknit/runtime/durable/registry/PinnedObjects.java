@@ -32,7 +32,7 @@ final class PinnedObjects {
     @GuardedBy("this")
     private final Set<Pin> queue = new LinkedHashSet<>();
 
-    /** The sum of {@code bytes} over the queue. Likewise, {@code unsavedCount} counts its unsaved pins. */
+    /** The sum of {@code charge} over the queue. Likewise, {@code unsavedCount} counts its unsaved pins. */
     @GuardedBy("this")
     private long knownBytes;
 
@@ -59,7 +59,7 @@ final class PinnedObjects {
         private volatile @Nullable Thread user;
 
         /** The bytes that the object counts for; 0 while it is not in the queue. */
-        private volatile long bytes;
+        private volatile long charge;
 
         private volatile boolean isUnsaved;
 
@@ -78,7 +78,7 @@ final class PinnedObjects {
     }
 
     /** Notes that this thread uses an object; returns whether {@link #trim} is due. */
-    boolean usedByThisThread(Pin pin, long bytes, boolean isUnsaved) {
+    boolean noteUse(Pin pin, long bytesOutsideCache, boolean isUnsaved) {
         Pin previous = LATEST.get();
         Thread thread = Thread.currentThread();
         if (previous != pin) {
@@ -90,32 +90,35 @@ final class PinnedObjects {
         if (pin.user != thread) {
             pin.user = thread;
         }
-        return add(pin, bytes, isUnsaved, previous == pin ? null : previous);
+        return add(pin, bytesOutsideCache, isUnsaved, previous == pin ? null : previous);
     }
 
     /** Notes that the cache has evicted a pinned object; returns whether {@link #trim} is due. */
-    boolean evicted(Pin pin, long bytes, boolean isUnsaved) {
-        return add(pin, bytes, isUnsaved, null);
+    boolean noteEviction(Pin pin, long bytesOutsideCache, boolean isUnsaved) {
+        return add(pin, bytesOutsideCache, isUnsaved, /* previous= */ null);
     }
 
     /**
      * Updates what an object counts for, and moves it to the end of the queue if that has changed. Returns whether
-     * {@link #trim} is due. {@code bytes} is 0 while the cache still accounts for the object.
+     * {@link #trim} is due.
      *
+     * @param bytesOutsideCache the size of an evicted object; 0 while the cache still accounts for it
      * @param previous the object that this thread has pinned before, which may become the sample
      */
-    private boolean add(Pin pin, long bytes, boolean isUnsaved, @Nullable Pin previous) {
-        long charge = Math.max(MIN_BYTES, bytes);
-        if (pin.bytes == charge && pin.isUnsaved == isUnsaved) {
+    private boolean add(Pin pin, long bytesOutsideCache, boolean isUnsaved, @Nullable Pin previous) {
+        long charge = Math.max(MIN_BYTES, bytesOutsideCache);
+        if (pin.charge == charge && pin.isUnsaved == isUnsaved) {
             return false;
         }
         synchronized (this) {
-            if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved) {
-                considerAsSample(previous); // The thread has moved on from that changed object, so it can be saved.
+            // If the thread begins to change this object, it has finished with the previous one, which can be saved.
+            boolean becomesUnsaved = isUnsaved && !pin.isUnsaved;
+            if (becomesUnsaved && previous != null && previous.isUnsaved) {
+                considerAsSample(previous);
             }
             remove(pin);
             queue.add(pin);
-            pin.bytes = charge;
+            pin.charge = charge;
             pin.isUnsaved = isUnsaved;
             knownBytes += charge;
             unsavedCount += isUnsaved ? 1 : 0;
@@ -135,9 +138,9 @@ final class PinnedObjects {
     @GuardedBy("this")
     private void remove(Pin pin) {
         if (queue.remove(pin)) {
-            knownBytes -= pin.bytes;
+            knownBytes -= pin.charge;
             unsavedCount -= pin.isUnsaved ? 1 : 0;
-            pin.bytes = 0;
+            pin.charge = 0;
             pin.isUnsaved = false;
         }
     }

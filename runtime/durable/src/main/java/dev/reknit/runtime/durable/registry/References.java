@@ -37,25 +37,22 @@ final class References implements StateOwners {
         DurableObject target = durables.find(annotation.store(), identity);
         Object object = target == null ? null : target.context().front(); // The application's object.
         if (object == null) {
-            object = NestedRecoveries.within(() -> new Activation(
-                            identity,
-                            /* replacesProvisional= */ false,
-                            from.context().isMovable())
-                    .run(() -> construct(type, identity)));
+            object = NestedRecoveries.within(() -> activate(type, identity));
             target = DurableObject.of(object);
         }
         if (target == null || !target.identity().equals(identity)) {
             throw new StateReadException("The saved state refers to " + identity
                     + ", but for its key the constructor of " + type.getName() + " creates " + target);
         }
-        target.origin().referredToBy(from);
+        target.origin().referredToBy(from); // If the target is replaced later, this reference is redirected.
         return object;
     }
 
-    /** Returns whether no other process reads the state. Only in a shared store has each object its own store. */
+    /** Returns whether only this process reads the state, which is so unless the object is in a shared store. */
     @Override
     public boolean isExclusive() {
-        return !from.context().store().isOfOneObject();
+        boolean isInSharedStore = from.context().store().isOfOneObject();
+        return !isInSharedStore;
     }
 
     /** Notes that a reference to a durable object is being saved, so that its target is saved too. */
@@ -64,7 +61,10 @@ final class References implements StateOwners {
         from.calls().referred().add(object);
     }
 
-    /** Lets an object without a state of its own adopt the copy that an earlier release saved in the referrer. */
+    /**
+     * Returns whether a referenced object adopts the copy of its state that an earlier release saved within the
+     * referring object. It does so only if it has neither changes nor a stored state of its own.
+     */
     @Override
     public boolean takesOver(Object object) {
         DurableObject durable = DurableObject.of(object);
@@ -73,8 +73,17 @@ final class References implements StateOwners {
                 || durable.context().store().hasAnythingOf(durable.identity())) {
             return false;
         }
-        durable.origin().tookOver();
+        durable.origin().markStateAdopted();
         return true;
+    }
+
+    /** Constructs a provisional object. It is movable between processes if the referring object is. */
+    private Object activate(Class<?> type, Identity identity) {
+        return new Activation(
+                        identity,
+                        /* replacesProvisional= */ false,
+                        from.context().isMovable())
+                .run(() -> construct(type, identity));
     }
 
     private Object construct(Class<?> type, Identity identity) {
@@ -90,12 +99,16 @@ final class References implements StateOwners {
             Object key = identity.key() == null
                     ? null
                     : KeyConstructors.parse(constructor.getParameterTypes()[0], identity.key());
-            Object made = key == null
-                    ? constructor.newInstance()
-                    : keyed == null ? constructor.newInstance(key) : keyed.construct(key);
+            Object made;
+            if (key == null) {
+                made = constructor.newInstance();
+            } else {
+                // If objects of the class are requested by key, a factory may have been registered.
+                made = keyed == null ? constructor.newInstance(key) : keyed.construct(key);
+            }
             DurableObject durable = DurableObject.of(made);
             if (durable != null) {
-                durable.origin().madeForAnother();
+                durable.origin().constructedForReference();
             }
             return made;
         } catch (InvocationTargetException thrown) {

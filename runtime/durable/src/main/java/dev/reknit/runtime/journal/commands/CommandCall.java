@@ -131,7 +131,8 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
         // There are no new inputs if this thread is already in the journal: in an enclosing call, or for a replay.
         RecordedInputs newInputs = journal.enter(current, method);
-        if (newInputs == null && !journal.takeReplaying()) {
+        boolean isReplay = newInputs == null && journal.takeReplaying();
+        if (newInputs == null && !isReplay) {
             // Nested in another call on this object, whose entry covers it.
             return new CommandCall(scope);
         }
@@ -152,7 +153,6 @@ public final class CommandCall extends JournalGate.JournaledCall {
             }
         }
         call.reset(method, newInputs, from);
-
         if (newInputs == null) {
             // A replay encodes no arguments, so written() is not called, and the body begins here.
             journal.reachReplayed(log); // Makes the same copies for a rollback as encoding the arguments did.
@@ -280,16 +280,16 @@ public final class CommandCall extends JournalGate.JournaledCall {
             write(result);
         }
         // Copy the fields first: once the scope has ended, another call may reuse this instance.
-        long entry = position;
+        long entryPosition = position;
         JournaledMethod called = method;
         scope().succeeded(result);
-        if (entry == 0) { // Nothing was appended.
+        if (entryPosition == 0) { // Nothing was appended.
             return;
         }
         if (waits) {
-            Objects.requireNonNull(journal).awaitCall(entry, Objects.requireNonNull(called));
+            Objects.requireNonNull(journal).awaitCall(entryPosition, Objects.requireNonNull(called));
         } else {
-            awaitLater(() -> Objects.requireNonNull(journal).awaitCall(entry, Objects.requireNonNull(called)));
+            awaitLater(() -> Objects.requireNonNull(journal).awaitCall(entryPosition, Objects.requireNonNull(called)));
         }
     }
 

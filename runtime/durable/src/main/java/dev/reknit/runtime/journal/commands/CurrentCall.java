@@ -36,8 +36,9 @@ public final class CurrentCall {
     private @Nullable Journal journal;
 
     /**
-     * The inputs of the innermost section; null outside of sections. Also left null in a command whose inputs are
-     * {@link Journal#inputs}, to save a reference store, which costs a memory fence with the G1 collector.
+     * The inputs of the innermost section, to be read through {@link #effectiveInputs}. Null outside of sections, but
+     * also in a command that uses {@link Journal#inputs}: that saves a reference store, which costs a memory fence with
+     * the G1 collector.
      */
     private @Nullable RecordedInputs inputs;
 
@@ -105,17 +106,17 @@ public final class CurrentCall {
     /**
      * Begins a repetition. Closing the result restores the previous state.
      *
-     * @param within the journal whose command the repeated code counts as part of; null for none
+     * @param enclosing the journal of a running command to which the repeated code belongs; null for none
      * @param standby the journal of the standby replica that runs the code; null for a primary, a constructor or a
      *     workflow
      */
-    public SameInputs.Use repeat(@Nullable Journal within, RecordedInputs repeated, @Nullable Journal standby) {
+    public SameInputs.Use repeat(@Nullable Journal enclosing, RecordedInputs repeated, @Nullable Journal standby) {
         Journal journalBefore = journal;
         Journal standbyBefore = standbyJournal;
         RecordedInputs inputsBefore = inputs;
         RecordedInputs repetitionBefore = repetitionInputs;
         used = true;
-        journal = within;
+        journal = enclosing;
         standbyJournal = standby;
         inputs = repeated;
         repetitionInputs = repeated;
@@ -132,7 +133,10 @@ public final class CurrentCall {
         return repetitionInputs;
     }
 
-    /** Returns whether this thread repeats a call on the standby replica that has the given journal. */
+    /**
+     * Returns whether this thread repeats a call on the standby replica that has the given journal. Such a call appends
+     * nothing, since the primary logs it.
+     */
     public boolean isOnStandby(Journal standby) {
         return standbyJournal == standby;
     }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * call's {@link Entry}, to detect that it has had another effect than the original. Guarded by the object's lock.
  *
  * <p>There are three hashes, but an entry has only two fields for them. It stores {@link #collections()} as it is, and
- * {@code replaced} and {@code written} combined in {@link #after}. A replay XORs the stored value with its own
- * {@code replaced}. If the old values were the same, the lower 24 bits become 0, and the upper 40 bits are the
- * original's {@code written}.
+ * {@code oldValuesHash} and {@code newValuesHash} combined in {@link #after}. A replay XORs the stored value with its
+ * own {@code oldValuesHash}. If the old values were the same, the lower 24 bits become 0, and the upper 40 bits are the
+ * original's {@code newValuesHash}.
  */
 public final class Done {
-    private static final int WRITTEN_SHIFT = Long.SIZE - WrittenHash.BITS;
+    private static final int NEW_VALUES_SHIFT = Long.SIZE - WrittenHash.BITS;
 
     private final Digests digests = new Digests();
 
@@ -24,14 +24,14 @@ public final class Done {
      * The hash of the results of all calls up to and including this one, and of the old values that they replaced in
      * fields and arrays.
      */
-    private long replaced;
+    private long oldValuesHash;
 
     private int collections;
 
     /** The {@link WrittenHash} of the new values. */
-    private long written;
+    private long newValuesHash;
 
-    /** Whether {@link #written} covers all writes. */
+    /** Whether {@link #newValuesHash} covers all writes. */
     private boolean coversAllWrites;
 
     /**
@@ -55,7 +55,10 @@ public final class Done {
         coversAllWrites = values != null && values.isWhole();
     }
 
-    /** Computes the digest as the first format of the journal did. */
+    /**
+     * Computes the digest as the first format of the journal did. Its unknown hash of the collections makes {@link
+     * #isComparedWhole} false, whatever {@link #coversAllWrites} is.
+     */
     void digestAsFirstVersion(UndoLog log, int changesStart, long before, long outcome) {
         set(
                 Digest.mix(Digest.mix(before, log.digestSince(changesStart)), outcome),
@@ -68,10 +71,10 @@ public final class Done {
         collections = 0;
     }
 
-    void set(long ofReplaced, int ofCollections, long ofWritten) {
-        replaced = ofReplaced;
+    void set(long ofOldValues, int ofCollections, long ofNewValues) {
+        oldValuesHash = ofOldValues;
         collections = ofCollections;
-        written = ofWritten;
+        newValuesHash = ofNewValues;
     }
 
     /** Returns the hash of the changes to collections; 0 if it is unknown, because an untracked object was copied. */
@@ -85,7 +88,7 @@ public final class Done {
      * the new values counts as unknown.
      */
     public long after() {
-        return replaced ^ written << WRITTEN_SHIFT;
+        return oldValuesHash ^ newValuesHash << NEW_VALUES_SHIFT;
     }
 
     /**
@@ -97,13 +100,14 @@ public final class Done {
      */
     boolean isAs(Entry original) {
         if (!original.returned()) {
-            return true; // The entry has the first format, which has no hash of its own effects.
+            return true; // In the first format, an entry was written before its call ran, so it has no such hashes.
         }
         // If the old values are equal, this leaves only the original's hash of the new values, in the upper bits.
-        long difference = original.after() ^ replaced;
-        boolean replacedSame = difference << WrittenHash.BITS == 0;
-        boolean wroteOtherValues = WrittenHash.differ(difference >>> WRITTEN_SHIFT, written);
-        if ((original.collections() == 0) != (collections == 0)) {
+        long difference = original.after() ^ oldValuesHash;
+        boolean replacedSame = difference << WrittenHash.BITS == 0; // Tests the lower bits.
+        boolean wroteOtherValues = WrittenHash.differ(difference >>> NEW_VALUES_SHIFT, newValuesHash);
+        boolean onlyOneHasCopied = (original.collections() == 0) != (collections == 0);
+        if (onlyOneHasCopied) {
             return !(replacedSame && wroteOtherValues);
         }
         return replacedSame && original.collections() == collections && !wroteOtherValues;
@@ -117,6 +121,6 @@ public final class Done {
         return coversAllWrites
                 && original.collections() != 0
                 && collections != 0
-                && WrittenHash.areComparable((original.after() ^ replaced) >>> WRITTEN_SHIFT, written);
+                && WrittenHash.areComparable((original.after() ^ oldValuesHash) >>> NEW_VALUES_SHIFT, newValuesHash);
     }
 }

@@ -38,9 +38,9 @@ public final class RecordedInputs {
     private long millis;
 
     /** The call's first reading of the nanosecond clock, or the recorded value of that reading. */
-    private long nanos;
+    private long firstNanos;
 
-    /** Whether {@link #nanos} is set. */
+    /** Whether {@link #firstNanos} is set. */
     private boolean hasNanos;
 
     private boolean timeRead;
@@ -58,7 +58,7 @@ public final class RecordedInputs {
     /** The number of calls of {@link #nanoTime} so far. */
     private long nanoReadings;
 
-    private @Nullable RandomGenerator numbers;
+    private @Nullable RandomGenerator generator;
     /** The number of seeds that {@link #nextSeed} has returned. */
     private long seedCount;
 
@@ -90,14 +90,17 @@ public final class RecordedInputs {
         this.mayGenerateSecret = true;
     }
 
-    /** Resets these inputs for the next call, which begins now. */
-    public RecordedInputs renew(long nextSeed) {
+    /**
+     * Resets the inputs of a new call for the next one, which begins now. Does not reset {@link #wasTimeRead}, which
+     * only the body of a workflow asks about.
+     */
+    public RecordedInputs renew(long newSeed) {
         millis = System.currentTimeMillis();
-        seed = nextSeed;
+        seed = newSeed;
         hasNanos = false;
         region = null;
         nanoReadings = 0;
-        numbers = null;
+        generator = null;
         secret = null;
         uuidCount = 0;
         secureBlockCount = 0;
@@ -115,7 +118,7 @@ public final class RecordedInputs {
      */
     public RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable Region region) {
         this.millis = millis;
-        this.nanos = nanos;
+        this.firstNanos = nanos;
         this.hasNanos = true;
         this.seed = seed;
         this.secret = secret;
@@ -149,11 +152,12 @@ public final class RecordedInputs {
     }
 
     /**
-     * Returns the time by {@link System#nanoTime}. Unless the call has read that clock, the value is derived from the
-     * milliseconds, since reading the clock costs more than the rest of this class's work.
+     * Returns the value that the entry records for {@link #nanoTime}, without counting as a reading. Unless the call
+     * has read that clock, the value is derived from the milliseconds, since reading the clock costs more than the rest
+     * of this class's work.
      */
     public long nanos() {
-        return hasNanos ? nanos : START_NANOS + TimeUnit.MILLISECONDS.toNanos(millis - START_MILLIS);
+        return hasNanos ? firstNanos : START_NANOS + TimeUnit.MILLISECONDS.toNanos(millis - START_MILLIS);
     }
 
     public long seed() {
@@ -179,18 +183,18 @@ public final class RecordedInputs {
     public long nanoTime() {
         timeRead = true;
         if (!hasNanos) {
-            nanos = System.nanoTime();
+            firstNanos = System.nanoTime();
             hasNanos = true;
         }
-        return nanos + STEP_NANOS * nanoReadings++;
+        return firstNanos + STEP_NANOS * nanoReadings++;
     }
 
     /** Returns the call's generator of random numbers. */
     public RandomGenerator numbers() {
-        RandomGenerator known = numbers;
+        RandomGenerator known = generator;
         if (known == null) {
             known = new SplittableRandom(Digest.mix(seed, 1)); // 1, 2 and 3 separate the three uses of the seed.
-            numbers = known;
+            generator = known;
         }
         return known;
     }

@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  *       its gate to append nothing, and to leave the digest of the call in {@link Journal#lastDone}.
  *   <li>{@link #compare} checks that digest against the entry.
  * </ol>
+ *
+ * <p>Older stores have entries of the <i>first format</i>. Such an entry was written before its call ran, so it has no
+ * hash of its own effects, and only step 1 of the next entry checks the call.
  */
 public final class Replay implements RecordReader {
     private final Journal journal;
@@ -55,7 +58,7 @@ public final class Replay implements RecordReader {
     private final LongFunction<@Nullable Object> partsByNumber;
     private CallDecoding decoding;
 
-    /** The invokers, indexed by the method numbers of the last declaration. */
+    /** Maps each method number of the last declaration to the current method that replays its entries. */
     private final List<EntryInvoker> invokers = new ArrayList<>();
 
     /** The reused buffer for the arguments of an entry. */
@@ -150,9 +153,8 @@ public final class Replay implements RecordReader {
     private void call(long position, Entry entry, ByteBuffer data) {
         checkBefore(position, entry);
         EntryInvoker invoker = invoker(position, entry);
-        // The numbers of the arguments that are parts of the state. Entries of the first format, for which returned()
-        // is false, have none.
-        Map<Integer, Long> numbers = entry.returned() ? Identities.read(data) : Map.of();
+        // The numbers of the arguments that are parts of the state.
+        Map<Integer, Long> numbers = isFirstFormat(entry) ? Map.of() : Identities.read(data);
         try {
             Map<Integer, Object> parts = Identities.find(numbers, partsByNumber, position, invoker);
             invoke(
@@ -175,24 +177,29 @@ public final class Replay implements RecordReader {
         listener.progress(++replayedCalls);
     }
 
+    private static boolean isFirstFormat(Entry entry) {
+        return !entry.returned(); // The call had not returned yet when the entry was written.
+    }
+
     /** Checks that the replay so far has produced the state that the original call started from. */
     private void checkBefore(long position, Entry entry) {
-        boolean same = entry.before() == journal.hash();
-        if (!same
+        boolean hashMatches = entry.before() == journal.hash();
+        if (!hashMatches
                 && isDeclared
                 && logged.hasAbortedBetween(Math.max(checkpointPosition, lastReplayedPosition), position)) {
             // The original call ran after a call that was later rolled back by an enclosing call on another object.
             journal.hash(entry.before());
-            same = true;
+            hashMatches = true;
         }
-        if (lastReplayedPosition == 0 && !(isDeclared && same)) {
+        boolean isFirstCall = lastReplayedPosition == 0;
+        if (isFirstCall && (!isDeclared || !hashMatches)) {
             throw new ReplayException(
                     position,
                     "the first call after the checkpoint",
                     "earlier calls are missing from the journal. Restore the damaged or missing files from a copy",
                     null);
         }
-        if (!same) {
+        if (!hashMatches) { // The previous call has left another state than its original did.
             reportDivergence(
                     lastReplayedPosition, lastInvoker == null ? "nothing" : lastInvoker.called(), entry.before());
         }
@@ -247,6 +254,7 @@ public final class Replay implements RecordReader {
         }
         data.get(bytes, 0, length);
         try {
+            // Map the stored parameters to those that the method has today, and adapt them to its generic types.
             @Nullable Object[] values = decoding.arguments(bytes, 0, length, invoker.stored(), invoker.today(), parts);
             invoker.generic().convert(values, parts.values());
             return values;
@@ -269,7 +277,8 @@ public final class Replay implements RecordReader {
         } finally {
             current.leave();
         }
-        if (journal.takeReplaying()) { // The gate would have cleared the flag that replayNext has set.
+        boolean missedGate = journal.takeReplaying(); // The gate clears the flag that replayNext has set.
+        if (missedGate) {
             throw new ReplayException(
                     position, method.toString(), "it did not run: the call was intercepted before its body", thrown);
         }
@@ -281,21 +290,19 @@ public final class Replay implements RecordReader {
         }
     }
 
-    /**
-     * Compares a replayed call with its entry, and reports a divergence. An entry of the first format, which was
-     * written before its call ran, has no hash of its own effects, so {@link #checkBefore} checks such a call against
-     * the next entry.
-     */
+    /** Compares a replayed call with its entry, and reports a divergence or an incomplete comparison. */
     private void compare(long position, Entry entry, JournaledMethod method) {
-        Done now = journal.lastDone();
-        if (!now.isAs(entry)) {
+        Done digest = journal.lastDone();
+        if (!digest.isAs(entry)) {
             reportDivergence(position, method.toString(), entry.after());
             return;
         }
-        if (entry.returned()) { // An entry of the first format has no hash of its own effects.
+        if (!isFirstFormat(entry)) {
             journal.hash(entry.after());
         }
-        if (!now.isComparedWhole(entry) && !method.added() && uncompared.add(method)) {
+        // A method that the runtime has added to the class is deterministic, and needs no warning.
+        boolean mayHaveDivergedUnseen = !digest.isComparedWhole(entry) && !method.added();
+        if (mayHaveDivergedUnseen && uncompared.add(method)) { // Reports each method once.
             listener.uncompared(position, method.toString());
         }
     }
@@ -305,9 +312,10 @@ public final class Replay implements RecordReader {
      * the original call returned, since a failure would have left an abort record.
      */
     private ReplayException failureOfCall(long position, Entry entry, JournaledMethod method, Throwable failure) {
-        boolean returned = entry.returned() || position < logged.last() || journal.hasEndedWellAfter(position);
+        boolean originalReturned =
+                !isFirstFormat(entry) || position < logged.last() || journal.hasEndedWellAfter(position);
         String found = "it throws " + failure
-                + (returned
+                + (originalReturned
                         ? ", unlike the original call. "
                         : ". Whether the original call did so is not known: it is the last call in a"
                                 + " journal of an earlier version. ");
@@ -320,7 +328,7 @@ public final class Replay implements RecordReader {
                         + " and call Checkpoints.recover(object) when it is set. If the method has changed, keep"
                         + " the former one for its old entries, and give the new one the next version,"
                         + " @Journaled(version = " + (method.version() + 1) + "). "
-                        + (returned ? "To discard this call permanently" : "If it threw, or may be lost")
+                        + (originalReturned ? "To discard this call permanently" : "If it threw, or may be lost")
                         + ", start with reknit.store.<name>.skipEntries = " + position,
                 failure);
     }
