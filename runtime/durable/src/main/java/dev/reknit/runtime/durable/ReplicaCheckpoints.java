@@ -47,8 +47,8 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Returns the hash of a saved state. Two such hashes are comparable only if they list the same classes. The values
-     * of final fields count as one more class, so states in which they differ are not comparable.
+     * Returns the hash of a saved state. Two such hashes are comparable only if they agree on each class that both
+     * list. The values of final fields count as one more class, so states in which they differ are not comparable.
      */
     public static StateHash hash(byte[] state) {
         ReplicaImage image = ReplicaImage.read(state);

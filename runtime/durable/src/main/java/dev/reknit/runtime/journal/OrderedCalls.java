@@ -405,7 +405,7 @@ public final class OrderedCalls {
 
     // ---- results
 
-    /** Returns whether an object is of a simple immutable type, so that it can be passed on without a copy. */
+    /** Returns whether an object is of a simple immutable type. */
     public static boolean isValue(@Nullable Object object) {
         return object == null
                 || object instanceof String
