@@ -29,9 +29,9 @@ final class Acceptor {
 
     private final MemberStore store;
     private final RandomGenerator random;
-    private volatile Stored last = new Stored(null, Roll.EMPTY);
+    private volatile StoredRoll cachedRoll = new StoredRoll(null, Roll.EMPTY);
 
-    private record Stored(byte @Nullable [] bytes, Roll roll) {}
+    private record StoredRoll(byte @Nullable [] bytes, Roll roll) {}
 
     Acceptor(MemberStore store, RandomGenerator random) {
         this.store = store;
@@ -51,11 +51,12 @@ final class Acceptor {
     }
 
     /**
-     * Compares the sender's membership with the member's own, and then serves the request. An attempt changes the roll
-     * at most once, and then returns {@link #TRY_AGAIN} (null), so that the next one reads the new roll.
+     * Compares the sender's membership with the member's own, and then serves the request. Memberships are ordered by
+     * their <i>epoch</i>. An attempt changes the roll at most once, and then returns {@link #TRY_AGAIN} (null), so that
+     * the next one reads the new roll.
      */
     private @Nullable Reply attempt(Request request) throws IOException {
-        Stored stored = readRoll();
+        StoredRoll stored = readRoll();
         Roll roll = stored.roll;
         Membership theirs = request.membership();
         Membership ours = roll.membership();
@@ -63,7 +64,7 @@ final class Acceptor {
             // The incarnation is generated here, not by the sender: a duplicated request must not give a wiped store
             // its old identity.
             store.prepare();
-            return change(stored, new Roll(randomId(), ours, roll.cells()));
+            return replaceRoll(stored, new Roll(randomId(), ours, roll.cells()));
         }
         if (!theirs.exists()) {
             // A sender without a membership gets only the roll, from which it learns the incarnation and the members.
@@ -79,7 +80,7 @@ final class Acceptor {
         // A member adopts a newer membership. So does a removed one, which then redirects senders with its address. A
         // store that never belonged to the quorum stays free to join any.
         if (ours.epoch() < theirs.epoch() && (isMember || ours.exists())) {
-            return change(stored, new Roll(roll.incarnation(), theirs, roll.cells()));
+            return replaceRoll(stored, new Roll(roll.incarnation(), theirs, roll.cells()));
         }
         if (!isMember) {
             return Reply.stranger(
@@ -88,7 +89,7 @@ final class Acceptor {
         return request.step() == Step.DESCRIBE ? Reply.of(Verdict.GRANTED, roll) : onRegister(request, stored);
     }
 
-    private @Nullable Reply onRegister(Request request, Stored stored) throws IOException {
+    private @Nullable Reply onRegister(Request request, StoredRoll stored) throws IOException {
         Roll roll = stored.roll;
         Long cell = roll.cells().get(request.name());
         if (cell == null) {
@@ -125,7 +126,7 @@ final class Acceptor {
      * Allocates a cell for a new register. Register names and the membership share one cell, so a proposer that
      * installs a new membership sees every name that an older membership can still use.
      */
-    private @Nullable Reply enrol(String name, Stored stored) throws IOException {
+    private @Nullable Reply enrol(String name, StoredRoll stored) throws IOException {
         // A full store must still allow a change of members, which has a register, and copies all others to new
         // members.
         boolean changesMembers = name.equals(Reconfiguration.REGISTER)
@@ -135,22 +136,22 @@ final class Acceptor {
         }
         long cell = randomId();
         return store.replace(cell, null, Register.BLANK.bytes())
-                ? change(stored, stored.roll.with(name, cell))
+                ? replaceRoll(stored, stored.roll.with(name, cell))
                 : TRY_AGAIN;
     }
 
-    private Stored readRoll() throws IOException {
+    private StoredRoll readRoll() throws IOException {
         byte[] bytes = store.read(ROLL);
-        Stored known = last;
+        StoredRoll known = cachedRoll;
         if (!Arrays.equals(bytes, known.bytes)) {
-            known = new Stored(bytes, bytes == null ? Roll.EMPTY : Roll.of(bytes));
-            last = known;
+            known = new StoredRoll(bytes, bytes == null ? Roll.EMPTY : Roll.of(bytes));
+            cachedRoll = known;
         }
         return known;
     }
 
     /** Tries to replace the roll. The next attempt finds out whether this or a concurrent change has won. */
-    private @Nullable Reply change(Stored before, Roll next) throws IOException {
+    private @Nullable Reply replaceRoll(StoredRoll before, Roll next) throws IOException {
         boolean unused = store.replace(ROLL, before.bytes, next.bytes());
         return TRY_AGAIN;
     }

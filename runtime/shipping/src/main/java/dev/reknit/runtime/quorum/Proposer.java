@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * interfere with its renewal. A change takes effect at most once, however often it is retried.
  *
  * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
- * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A failed round
- * throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout. Each reply has the
- * member's {@link Roll}: its random id (<i>incarnation</i>), its membership, and the names of its registers.
+ * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A request that gets
+ * no majority throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout. Each reply
+ * has the member's {@link Roll}: its random id (<i>incarnation</i>), its membership, and the names of its registers
+ * (the keys of {@code cells()}).
  *
  * <p>Never blocks. Safe for use by several threads.
  *
@@ -50,6 +51,7 @@ final class Proposer {
     /** For each register, a future that completes when the last queued operation ends, with its failure or null. */
     private final Map<String, CompletableFuture<@Nullable Throwable>> queueTails = new ConcurrentHashMap<>();
 
+    /** The latest membership that this proposer has learned. Guarded by this object's monitor. */
     private Membership known = Membership.NONE;
 
     /** Computes the next content of a register. May be called several times for one operation. */
@@ -73,7 +75,8 @@ final class Proposer {
      * Creates a proposer that has yet to discover the membership.
      *
      * @param seeds the places to ask for the membership
-     * @param isMajorityOf tests whether a set of votes is sufficient; any two sufficient sets must intersect
+     * @param isMajorityOf tests whether a set of voters, given by their incarnations, is sufficient; any two sufficient
+     *     sets must intersect
      */
     Proposer(Rounds rounds, List<String> seeds, BiPredicate<Membership, Set<Long>> isMajorityOf) {
         this.rounds = rounds;
@@ -100,15 +103,15 @@ final class Proposer {
     private CompletableFuture<Outcome> enqueue(Operation operation) {
         long began = rounds.clock().nanoTime();
         CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
-        CompletableFuture<@Nullable Throwable> before = queueTails.put(operation.name, ended);
+        CompletableFuture<@Nullable Throwable> previousEnded = queueTails.put(operation.name, ended);
         Supplier<CompletableFuture<Outcome>> run =
                 () -> rounds.persist(began, () -> membership().thenCompose(operation::attempt));
         CompletableFuture<Outcome> outcome;
-        if (before == null) {
+        if (previousEnded == null) {
             outcome = run.get();
         } else {
             // An operation whose time has run out in the queue shares the failure of the one before it.
-            outcome = before.thenCompose(failure ->
+            outcome = previousEnded.thenCompose(failure ->
                     failure != null && rounds.isOverdue(began) ? CompletableFuture.failedFuture(failure) : run.get());
         }
         return outcome.whenComplete((done, failure) -> {
@@ -144,8 +147,8 @@ final class Proposer {
          */
         private boolean mustWrite;
 
-        /** The round of the last ballot that this operation has used. */
-        private long round;
+        /** The counter in the last ballot that this operation has used. */
+        private long ballotRound;
 
         Operation(String name, Change change) {
             this.name = name;
@@ -167,30 +170,41 @@ final class Proposer {
         /** Runs the prepare phase, with a ballot above all that the read has seen, and then the accept phase. */
         private CompletableFuture<Outcome> prepare(Membership members, List<Reply> read) {
             for (Reply each : read) {
-                round = Math.max(round, each.register().promised().round());
+                ballotRound = Math.max(ballotRound, each.register().promised().round());
             }
-            round++;
-            Ballot ballot = new Ballot(members.epoch(), round, rounds.random().nextLong());
+            ballotRound++;
+            Ballot ballot =
+                    new Ballot(members.epoch(), ballotRound, rounds.random().nextLong());
             return vote(new Request(Step.PREPARE, members, name, ballot, Value.NONE))
                     .thenCompose(promises -> propose(members, ballot, promises));
         }
 
         /** Runs the accept phase. The change is applied, unless an earlier attempt has already taken effect. */
         private CompletableFuture<Outcome> propose(Membership members, Ballot ballot, List<Reply> promises) {
-            Value value = latest(promises);
-            Value own = appliedProposal(value);
-            byte[] next = own == null ? apply(value, promises) : null;
+            Value found = latest(promises);
+            Value earlierProposal = appliedProposal(found);
+            byte[] next = earlierProposal == null ? apply(found, promises) : null;
+            Value toAccept;
+            Outcome outcome;
             if (next != null) {
-                value = value.next(writer, ballot.draw(), next);
-                own = value;
-                proposed.add(own);
+                toAccept = found.next(writer, ballot.draw(), next); // The ballot's random part identifies the change.
+                proposed.add(toAccept);
                 mustWrite = true;
+                outcome = new Outcome(/* changed= */ true, toAccept.bytes());
+            } else {
+                toAccept = found; // The value may not be decided yet, so a majority has to accept it again.
+                outcome = earlierProposal == null
+                        ? new Outcome(/* changed= */ false, found.bytes())
+                        : new Outcome(/* changed= */ true, earlierProposal.bytes());
             }
-            Outcome outcome = own == null ? new Outcome(false, value.bytes()) : new Outcome(true, own.bytes());
-            return vote(new Request(Step.ACCEPT, members, name, ballot, value)).thenApply(votes -> outcome);
+            return vote(new Request(Step.ACCEPT, members, name, ballot, toAccept))
+                    .thenApply(votes -> outcome);
         }
 
-        /** Returns the value that an earlier attempt of this operation proposed if it took effect, otherwise null. */
+        /**
+         * Returns the proposal of an earlier attempt if it took effect, otherwise null. A value remembers the last
+         * change of each recent writer, which shows that.
+         */
         private @Nullable Value appliedProposal(Value value) {
             for (Value each : proposed) {
                 if (value.follows(each)) {
@@ -255,15 +269,16 @@ final class Proposer {
     }
 
     private boolean isGrantedByMajority(Membership members, Collection<Reply> replies) {
-        Set<Long> votes = new HashSet<>();
+        Set<Long> voterIds = new HashSet<>();
         for (Reply each : replies) {
             if (each.isGranted()) {
-                votes.add(each.roll().incarnation());
+                voterIds.add(each.roll().incarnation());
             }
         }
-        return isMajorityOf.test(members, votes);
+        return isMajorityOf.test(members, voterIds);
     }
 
+    /** Returns whether a member has promised a higher ballot, or knows a newer membership. */
     private static boolean isOvertaken(Collection<Reply> replies) {
         return replies.stream().anyMatch(each -> each.verdict() == Verdict.OVERTAKEN);
     }

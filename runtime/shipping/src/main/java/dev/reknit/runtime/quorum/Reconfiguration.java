@@ -27,7 +27,9 @@ import java.util.stream.Collectors;
  * </ol>
  *
  * <p>A wiped store rejoins as a new member at the same address. Each reply has the member's {@link Roll}, with its id
- * and the membership that it knows. {@code DESCRIBE} asks for the roll, and announces the membership of the request.
+ * and the membership that it knows. {@code ENLIST} gives a store its id (<i>incarnation</i>). {@code DESCRIBE} asks for
+ * the roll, and announces the membership of the request, unless that is {@code NONE}. A <i>place</i> is the address of
+ * a store.
  */
 final class Reconfiguration {
     static final String REGISTER = "members";
@@ -40,7 +42,7 @@ final class Reconfiguration {
         this.proposer = proposer;
     }
 
-    /** Creates a quorum; all stores must respond. If any already belongs to a quorum, that quorum is left unchanged. */
+    /** Founds a quorum; all stores must respond. If any already belongs to a quorum, that quorum is left unchanged. */
     CompletableFuture<Membership> found(List<String> places) {
         return fromAll(places, Request.of(Step.ENLIST, Membership.NONE)).thenCompose(replies -> {
             Membership first = Membership.first(addEnlisted(new TreeMap<>(), replies));
@@ -70,11 +72,12 @@ final class Reconfiguration {
                     throw new QuorumException(each + " is not a member; there are: " + String.join(", ", now.places()));
                 }
             }
-            return finish(now).thenCompose(settled -> change(settled, admitted, removed));
+            return finish(now).thenCompose(settled -> changeFrom(settled, admitted, removed));
         });
     }
 
-    private CompletableFuture<Membership> change(Membership now, List<String> admitted, List<String> removed) {
+    /** Performs all three steps, starting from a membership that is not joint. */
+    private CompletableFuture<Membership> changeFrom(Membership now, List<String> admitted, List<String> removed) {
         return fromAll(admitted, Request.of(Step.ENLIST, Membership.NONE)).thenCompose(replies -> {
             replies.forEach((place, reply) -> {
                 Membership there = reply.roll().membership();
@@ -93,7 +96,7 @@ final class Reconfiguration {
                     .thenCompose(this::finish)
                     .thenCompose(after -> after.members().equals(joint.members())
                             ? CompletableFuture.completedFuture(after)
-                            : change(after, admitted, removed));
+                            : changeFrom(after, admitted, removed));
         });
     }
 
@@ -139,6 +142,7 @@ final class Reconfiguration {
                 .thenCompose(all -> decide(decided.settled()))
                 // Notify the removed members too: they redirect processes that still use their addresses.
                 .thenCompose(next -> rounds.askAll(decided.places(), Request.of(Step.DESCRIBE, next))
+                        // This call announces the new membership to a majority.
                         .thenCompose(any -> finish(next)));
     }
 
@@ -150,6 +154,7 @@ final class Reconfiguration {
         return all;
     }
 
+    /** Reads the decided membership. */
     CompletableFuture<Membership> current() {
         return proposer.change(REGISTER, Proposer.Change.NONE).thenApply(this::learn);
     }
@@ -175,6 +180,7 @@ final class Reconfiguration {
         }
     }
 
+    /** Returns the replies of all places, and asks again until the timeout while one is missing. */
     private CompletableFuture<Map<String, Reply>> fromAll(List<String> places, Request request) {
         if (places.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());

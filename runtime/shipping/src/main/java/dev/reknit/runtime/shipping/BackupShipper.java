@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * Ships the local repository of a store's backups. Each repository has a file with a random id, and its own name prefix
  * (cargo) at the site. A new repository, after a lost disk or a takeover, is therefore shipped beside the earlier ones.
  * Not thread-safe.
+ *
+ * <p>Backups may be written or deleted during a shipment. A {@link NoSuchFileException} signals any such change, and
+ * abandons the shipment. The <i>term</i>, the period in which this primary may write to the site, is confirmed three
+ * times: before the uploads, before the index of the files makes them visible, and afterwards.
  */
 final class BackupShipper {
     /** The name of the file that holds the id of a repository. */
@@ -37,9 +41,11 @@ final class BackupShipper {
 
     private static final int HEARTBEATS_PER_SWEEP = 10;
 
+    /** The local repository, which {@link #folder} reads. */
     private final Path path;
+
     private final Folder folder;
-    private final Folder store;
+    private final Folder storeFolder;
     private final Site site;
     private final Tenure tenure;
     private final ShippingSettings settings;
@@ -48,6 +54,7 @@ final class BackupShipper {
     /** The local files at the start of the last shipment. */
     private Map<String, Stamp> localStamps = Map.of();
 
+    /** The term for which {@link #upload} was created. */
     private Terms.@Nullable Term term;
     /** The content of the repository's id file. {@link #upload} is replaced when it or the term changes. */
     private byte[] id = {};
@@ -62,10 +69,15 @@ final class BackupShipper {
     private record Stamp(long size, FileTime modified) {}
 
     BackupShipper(
-            Path path, Folder store, Site site, Tenure tenure, ShippingSettings settings, ShippingListener listener) {
+            Path path,
+            Folder storeFolder,
+            Site site,
+            Tenure tenure,
+            ShippingSettings settings,
+            ShippingListener listener) {
         this.path = path;
         this.folder = new ReadOnlyFolder(path);
-        this.store = store;
+        this.storeFolder = storeFolder;
         this.site = site;
         this.tenure = tenure;
         this.settings = settings;
@@ -122,6 +134,7 @@ final class BackupShipper {
         return chosen;
     }
 
+    /** Returns whether the id file of a shipped repository has the given content. */
     static boolean hasId(Manifest manifest, byte[] id) {
         return manifest.files().getOrDefault(ID, ShippedFile.EMPTY).extents().stream()
                 .anyMatch(each -> each.matches(id));
@@ -139,8 +152,8 @@ final class BackupShipper {
     /** Ships the changes. If backups are written or deleted meanwhile, the next call continues. */
     void ship(Terms.Term currentTerm, long millis) throws IOException {
         try {
-            Map<String, Stamp> now = scan();
-            boolean isOutdated = shipped == null || !currentTerm.equals(term) || !now.equals(localStamps);
+            Map<String, Stamp> stamps = scan();
+            boolean isOutdated = shipped == null || !currentTerm.equals(term) || !stamps.equals(localStamps);
             if (isOutdated && !BackupFile.BACKUP.in(folder).isEmpty()) {
                 send(currentTerm, millis);
             }
@@ -166,39 +179,39 @@ final class BackupShipper {
     private void send(Terms.Term currentTerm, long millis) throws IOException {
         shipped = null;
         confirm(currentTerm);
-        Upload to = upload(currentTerm);
-        Map<String, Stamp> now = scan();
+        Upload currentUpload = ensureUpload(currentTerm);
+        Map<String, Stamp> stamps = scan();
         // Verify again the files that have changed, and those that a failed shipment has not delivered.
-        to.distrust(name -> !Objects.equals(now.get(name), localStamps.get(name)));
-        to.distrustUnsent();
-        localStamps = now;
+        currentUpload.distrust(name -> !Objects.equals(stamps.get(name), localStamps.get(name)));
+        currentUpload.distrustUnsent();
+        localStamps = stamps;
         List<StoreFiles.Part> local = new ArrayList<>();
-        now.forEach((name, stamp) ->
+        stamps.forEach((name, stamp) ->
                 local.add(new StoreFiles.Part(name, stamp.size, /* end= */ stamp.size, /* next= */ 0)));
         List<StoreFiles.Part> parts;
         CopyAudit.Repository audit;
         try {
-            parts = to.verify(local);
+            parts = currentUpload.verify(local);
             audit = CopyAudit.all().stream()
-                    .map(each -> each.repository(folder, store, settings.keys()))
+                    .map(each -> each.repository(folder, storeFolder, settings.keys()))
                     .findFirst()
                     .orElse(new CopyAudit.Repository(List.of(), null));
         } finally {
             // Check for changes even on failure, so that a concurrent deletion is not mistaken for damage.
-            checkUnchanged(now);
+            checkUnchanged(stamps);
         }
         if (!audit.damage().isEmpty()) {
             // Lost files cannot be distinguished from deleted files, so the site keeps all missing files until the
             // local repository is intact again.
             listener.localDamage(audit.damage().get(0));
-            to.names().stream()
-                    .filter(each -> !now.containsKey(each))
-                    .map(to::retained)
+            currentUpload.names().stream()
+                    .filter(each -> !stamps.containsKey(each))
+                    .map(currentUpload::retained)
                     .forEach(parts::add);
         }
-        Upload.Generation generation = to.index(
+        Upload.Generation generation = currentUpload.index(
                 /* position= */ 0, millis, parts, () -> {
-                    checkUnchanged(now);
+                    checkUnchanged(stamps);
                     confirm(currentTerm);
                 });
         confirm(currentTerm); // The shipment counts only if no takeover has begun before it was written.
@@ -214,7 +227,7 @@ final class BackupShipper {
         }
     }
 
-    /** Throws the exception by which {@link #ship} recognizes a concurrent change, if a local file has changed. */
+    /** Throws a {@link NoSuchFileException} if a local file has changed; see the class comment. */
     private void checkUnchanged(Map<String, Stamp> before) throws IOException {
         if (!scan().equals(before)) {
             throw new NoSuchFileException(path.toString(), null, "it has changed");
@@ -222,7 +235,7 @@ final class BackupShipper {
     }
 
     /** Returns the upload for the current term and repository, and first gives a new repository its id. */
-    private Upload upload(Terms.Term currentTerm) throws IOException {
+    private Upload ensureUpload(Terms.Term currentTerm) throws IOException {
         if (Files.notExists(path.resolve(ID))) {
             new FolderSite(path).create(ID, (UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));
         }
@@ -240,11 +253,11 @@ final class BackupShipper {
      * Returns the cargo name of a repository. A site written before multiple repositories were supported stores its
      * only repository under the name without a suffix, so that repository keeps this name.
      */
-    private String cargoOf(byte[] repository) throws IOException {
-        Manifest first = new Download(site, ObjectName.BACKUPS).latestIfWhole(listener::siteDamage);
-        return first != null && hasId(first, repository)
+    private String cargoOf(byte[] repositoryId) throws IOException {
+        Manifest unsuffixed = new Download(site, ObjectName.BACKUPS).latestIfWhole(listener::siteDamage);
+        return unsuffixed != null && hasId(unsuffixed, repositoryId)
                 ? ObjectName.BACKUPS
-                : ObjectName.BACKUPS + "_" + HexFormat.of().toHexDigits((int) Extent.hash(repository));
+                : ObjectName.BACKUPS + "_" + HexFormat.of().toHexDigits((int) Extent.hash(repositoryId));
     }
 
     private Map<String, Stamp> scan() throws IOException {

@@ -17,19 +17,23 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes shipped files into a folder. Each object is downloaded once, several at a time, and fsyncs are batched. */
+/**
+ * Writes shipped files into a folder. A shipped file consists of <i>extents</i>, which are ranges of the site's
+ * objects, up to its {@code end()}, followed by zeros up to its {@code size()}. The caller calls {@link #plan} for each
+ * file, and then {@link #run}. Each object is downloaded once, several at a time, and fsyncs are batched.
+ */
 final class FileAssembly implements AutoCloseable {
-    /** The number of zero bytes that are written at once. */
-    private static final int ZEROS = 1 << 20;
+    private static final int ZEROS_PER_WRITE = 1 << 20;
 
     /** The size of the objects that are downloaded together. */
     private static final long WINDOW_BYTES = 16 << 20;
 
-    /** The number of files that are fsynced together. */
-    private static final int BATCH = 128;
+    private static final int FILES_PER_BATCH = 128;
 
     private final Folder folder;
+    /** The names of the files that the folder had at the start. */
     private final Set<String> existing;
+
     private final Download download;
     private final Map<String, List<Write>> byObject = new LinkedHashMap<>();
     private final Map<Target, DataFile> open = new ConcurrentHashMap<>();
@@ -45,7 +49,7 @@ final class FileAssembly implements AutoCloseable {
 
         final ShippedFile wanted;
 
-        /** Whether zeros must be written from the end of the shipped content up to the file's size. */
+        /** Whether the zeros must be written, because the local file is not known to have them already. */
         final boolean needsPadding;
 
         /** The number of extents that remain to be written. */
@@ -71,11 +75,11 @@ final class FileAssembly implements AutoCloseable {
      */
     void plan(String name, ShippedFile wanted, @Nullable ShippedFile before) throws IOException {
         Target target = new Target(name, wanted, before);
-        Set<Extent> had = before == null ? Set.of() : Set.copyOf(before.extents());
+        Set<Extent> extentsBefore = before == null ? Set.of() : Set.copyOf(before.extents());
         try (DataFile file = existing.contains(target.workingName) ? folder.open(target.workingName) : null) {
             long at = 0;
             for (Extent each : wanted.extents()) {
-                if (file == null || (!had.contains(each) && !each.isIn(file, at))) {
+                if (file == null || (!extentsBefore.contains(each) && !each.isIn(file, at))) {
                     byObject.computeIfAbsent(each.object(), any -> new ArrayList<>())
                             .add(new Write(target, at, each));
                     target.missing++;
@@ -102,7 +106,7 @@ final class FileAssembly implements AutoCloseable {
                     download::object);
             for (Write each : window) {
                 ByteBuffer bytes = ByteBuffer.wrap(download.fetch(each.extent));
-                file(each.target).write(each.position, bytes);
+                openOnce(each.target).write(each.position, bytes);
                 each.target.missing--;
                 completeIfWritten(each.target);
             }
@@ -110,7 +114,7 @@ final class FileAssembly implements AutoCloseable {
         publish();
     }
 
-    private DataFile file(Target target) throws IOException {
+    private DataFile openOnce(Target target) throws IOException {
         DataFile file = open.get(target);
         if (file == null) {
             file = existing.contains(target.workingName)
@@ -125,16 +129,16 @@ final class FileAssembly implements AutoCloseable {
         if (target.missing > 0) {
             return;
         }
-        DataFile file = file(target);
+        DataFile file = openOnce(target);
         if (target.needsPadding) {
             long size = target.wanted.size();
-            for (long at = target.wanted.end(); at < size; at += ZEROS) {
-                file.write(at, ByteBuffer.allocate((int) Math.min(ZEROS, size - at)));
+            for (long at = target.wanted.end(); at < size; at += ZEROS_PER_WRITE) {
+                file.write(at, ByteBuffer.allocate((int) Math.min(ZEROS_PER_WRITE, size - at)));
             }
             file.truncate(size);
         }
         complete.add(target);
-        if (complete.size() >= BATCH) {
+        if (complete.size() >= FILES_PER_BATCH) {
             publish();
         }
     }

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The site object {@code alive-TOKEN}, which the holder of a term keeps rewriting. It shows that the holder is alive,
- * contains a copy of the term in case the term's own object expires, and reveals whether the newest shipments were
- * lost.
+ * The site object {@code alive-TOKEN}, which the holder of a <i>term</i> keeps rewriting. A term is one period in which
+ * a primary ships, and is numbered by its token. The heartbeat shows that the holder is alive, contains a copy of the
+ * term in case the term's own object expires, and reveals whether the newest shipments were lost.
  *
  * @param place identifies the holder's folder, as opposed to a copy of that folder
  * @param sentMillis when the heartbeat was sent, by the holder's clock
@@ -68,15 +68,15 @@ record Heartbeat(
             DataInputStream in = Checksummed.read(bytes, PREFIX + token);
             return new Heartbeat(
                     Terms.Term.read(token, in),
-                    in.readUTF(),
-                    in.readLong(),
-                    Duration.ofMillis(in.readLong()),
-                    in.readLong(),
-                    in.readLong(),
-                    in.readBoolean(),
+                    /* place= */ in.readUTF(),
+                    /* sentMillis= */ in.readLong(),
+                    /* interval= */ Duration.ofMillis(in.readLong()),
+                    /* position= */ in.readLong(),
+                    /* asOfMillis= */ in.readLong(),
+                    /* isLast= */ in.readBoolean(),
                     // The heartbeat of an earlier release may end before either of the remaining fields.
-                    in.available() > 0 && in.readBoolean(),
-                    in.available() > 0 ? in.readUTF() : "");
+                    /* letsRunsResume= */ in.available() > 0 && in.readBoolean(),
+                    /* copyId= */ in.available() > 0 ? in.readUTF() : "");
         } catch (IOException damaged) {
             return null;
         }
@@ -95,24 +95,24 @@ record Heartbeat(
 
     /** Watches the site until the holder of a term shows a sign of life, or has clearly missed a heartbeat. */
     static boolean isAlive(Site site, long token, Clock clock, ShippingListener listener) throws IOException {
-        Heartbeat first = read(site, token);
-        Duration interval = first == null ? ShippingSettings.defaultHeartbeat(site) : first.interval;
-        // A holder without a heartbeat object may send tails instead.
-        Duration longest = first == null ? Collections.max(List.of(interval, OF_TAILS)) : interval;
-        Duration silence = longest.multipliedBy(3).dividedBy(2).plus(LATENESS);
-        if (first != null && first.isLast) {
+        Heartbeat initial = read(site, token);
+        Duration interval = initial == null ? ShippingSettings.defaultHeartbeat(site) : initial.interval;
+        // A holder without a heartbeat object may send tails instead, so any new object is then a sign of life.
+        Duration longestInterval = initial == null ? Collections.max(List.of(interval, OF_TAILS)) : interval;
+        Duration maxSilence = longestInterval.multipliedBy(3).dividedBy(2).plus(LATENESS);
+        if (initial != null && initial.isLast) {
             return false;
         }
         // Wait for a change. The age of the heartbeat proves nothing, since the clocks of the two hosts may differ.
-        Set<String> objects = first == null ? Set.copyOf(site.list()) : Set.of();
-        for (long began = clock.nanoTime(); clock.nanoTime() - began < silence.toNanos(); ) {
+        Set<String> initialObjects = initial == null ? Set.copyOf(site.list()) : Set.of();
+        for (long began = clock.nanoTime(); clock.nanoTime() - began < maxSilence.toNanos(); ) {
             listener.progress();
             RetryingSite.pause(clock, POLL_NANOS);
-            Heartbeat now = read(site, token);
-            if (now != null && !now.equals(first)) {
-                return !now.isLast;
+            Heartbeat current = read(site, token);
+            if (current != null && !current.equals(initial)) {
+                return !current.isLast;
             }
-            if (first == null && !objects.containsAll(site.list())) {
+            if (initial == null && !initialObjects.containsAll(site.list())) {
                 return true;
             }
         }

@@ -41,7 +41,7 @@ final class LossGuard {
     /**
      * Returns the local files, plus the site's copies of files that were lost locally.
      *
-     * @param local the local files, starting with the oldest segment
+     * @param local the local files, starting with the oldest <i>segment</i>, a file of the journal
      * @throws StoreCorruptException if the store could not be restored from the result
      */
     List<StoreFiles.Part> complete(List<StoreFiles.Part> local, PinnedStore.Pin pin) throws IOException {
@@ -68,7 +68,7 @@ final class LossGuard {
                 parts.put(each.file(), upload.substitute(each.file(), each.text()));
             }
         }
-        isComplete = parts.size() == local.size();
+        isComplete = parts.size() == local.size(); // No substitute was added.
         return List.copyOf(parts.values());
     }
 

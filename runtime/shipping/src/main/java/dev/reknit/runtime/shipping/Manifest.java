@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of its last index or tail
  * @param position the last journal position
  * @param millis everything acknowledged before this time is included, by the clock of the primary
- * @param writtenMillis when the index was written, which starts the grace period of the previous generation; later
- *     than {@code millis} in a takeover
+ * @param writtenMillis when the index was written; later than {@code millis} in a takeover. The site keeps the previous
+ *     generation for a <i>grace period</i> from then on
  * @param followsErasure whether earlier generations hold erased data, and so get no grace period
- * @param history that of the store; the original for a backup repository
+ * @param history the branch of the store's journal; the original one for a backup repository
  */
 record Manifest(
         ObjectName name,
@@ -39,6 +39,7 @@ record Manifest(
     /** The version of tails, and of the indexes of a store that has its original history. */
     static final int VERSION = 2;
 
+    /** The version of the other indexes, and the highest that can be read. */
     private static final int WITH_HISTORY = 3;
 
     /** Returns the state after the given tails, which follow this manifest in order. */
@@ -53,7 +54,7 @@ record Manifest(
                     each.millis(),
                     writtenMillis,
                     changed,
-                    false,
+                    /* followsErasure= */ false,
                     history);
         }
         return result;
@@ -106,7 +107,7 @@ record Manifest(
 
     static Manifest of(byte[] bytes, ObjectName name) throws IOException {
         DataInputStream in = Checksummed.read(bytes, WITH_HISTORY, name.toString());
-        int version = bytes[0];
+        int version = bytes[0]; // Version 1 has neither writtenMillis nor followsErasure.
         long position = in.readLong();
         long millis = in.readLong();
         long written = version > 1 ? in.readLong() : millis;

@@ -19,15 +19,20 @@ import org.jspecify.annotations.Nullable;
  * deletion of a pinned snapshot is deferred until the pin is released. There is at most one pin at a time. Thread-safe.
  *
  * <p>The journal is pruned only as far as the last shipped state allows. Records that a takeover leaves unshipped
- * therefore remain, together with the declarations needed to read them.
+ * therefore remain, together with the declarations needed to read them. So pruning takes three steps: {@link #prune}
+ * notes the position for the next pin, {@link #shipped} confirms that pin, and a later {@code prune} or {@link
+ * #pruneRest} deletes the records.
  */
 final class PinnedStore extends ForwardingStore {
+    /** The snapshots (checkpoint files and packs) that are not deleted, by number. */
     private final SortedMap<Long, Snapshot> snapshots = new TreeMap<>();
+
     private final Set<Snapshot> pendingDeletions = new LinkedHashSet<>();
 
-    /** A cached list of the snapshots, so that pins are cheap to create and compare; empty after a change. */
-    private List<Snapshot> listed = List.of();
+    /** A cached list of {@link #snapshots}, so that pins are cheap to create and compare; empty after a change. */
+    private List<Snapshot> snapshotList = List.of();
 
+    /** Whether a pin exists. {@link #pin} sets this flag unless an erasure is running, and {@link #unpin} clears it. */
     private boolean pinned;
 
     /** The number of the newest snapshot in the pin. Later ones may be deleted at once. */
@@ -37,10 +42,10 @@ final class PinnedStore extends ForwardingStore {
     private long lastPruneRequest;
 
     /** The highest durable position to which pruning was ever requested. A pin needs no journal before it. */
-    private long firstNeeded;
+    private long nextPinFirst;
 
     /** The first journal position of the last shipped state, beyond which nothing is pruned. */
-    private long prunable;
+    private long shippedPinFirst;
 
     /** The number of erasures that have begun. */
     private long erasures;
@@ -65,10 +70,10 @@ final class PinnedStore extends ForwardingStore {
     synchronized @Nullable Pin pin() {
         pinned = runningErasures == 0;
         newestPinned = snapshots.isEmpty() ? 0 : snapshots.lastKey();
-        if (listed.isEmpty()) {
-            listed = List.copyOf(snapshots.values());
+        if (snapshotList.isEmpty()) {
+            snapshotList = List.copyOf(snapshots.values());
         }
-        return pinned ? new Pin(listed, Math.max(store.first(), firstNeeded), store.durable(), erasures) : null;
+        return pinned ? new Pin(snapshotList, Math.max(store.first(), nextPinFirst), store.durable(), erasures) : null;
     }
 
     /** Returns whether a pin is still valid, so that everything read so far belongs to its state. */
@@ -78,7 +83,7 @@ final class PinnedStore extends ForwardingStore {
 
     /** Notes that the site has the state of a pin. */
     synchronized void shipped(Pin pin) {
-        prunable = pin.first;
+        shippedPinFirst = pin.first;
     }
 
     /** Releases the pin, and performs the deferred deletions. */
@@ -99,7 +104,7 @@ final class PinnedStore extends ForwardingStore {
         Snapshot written = store.writeSnapshot(position, writer);
         synchronized (this) {
             snapshots.put(written.number(), written);
-            listed = List.of();
+            snapshotList = List.of();
         }
         return written;
     }
@@ -132,7 +137,7 @@ final class PinnedStore extends ForwardingStore {
     @Override
     public synchronized void deleteSnapshot(Snapshot snapshot) {
         snapshots.remove(snapshot.number());
-        listed = List.of();
+        snapshotList = List.of();
         if (pinned && snapshot.number() <= newestPinned) {
             pendingDeletions.add(snapshot);
         } else {
@@ -142,9 +147,9 @@ final class PinnedStore extends ForwardingStore {
 
     @Override
     public synchronized void prune(long before) {
-        firstNeeded = Math.max(firstNeeded, Math.min(before, store.durable()));
+        nextPinFirst = Math.max(nextPinFirst, Math.min(before, store.durable()));
         lastPruneRequest = before;
-        store.prune(Math.min(before, prunable));
+        store.prune(Math.min(before, shippedPinFirst));
     }
 
     /**

@@ -18,14 +18,20 @@ import org.jspecify.annotations.Nullable;
 final class ShippedStore extends ForwardingStore {
     private final Shipping shipping;
 
-    /** The durable position when the store was opened. {@link #durable} never falls below it. */
+    /**
+     * The durable position when the store was opened. It keeps {@link #durable} from falling back to 0 until the first
+     * shipment.
+     */
     private final long positionAtOpen;
 
     private final AtomicLong appended = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Set by {@link #end}. Each acknowledgement then first lets shipping catch up, until that fails. */
-    private volatile boolean ending;
+    /**
+     * Whether each acknowledgement first waits for a shipment. {@link #end} sets this flag, and a failed shipment
+     * clears it.
+     */
+    private volatile boolean catchesUpAtOnce;
 
     ShippedStore(Shipping shipping) {
         super(shipping.store());
@@ -51,8 +57,8 @@ final class ShippedStore extends ForwardingStore {
     }
 
     private void acknowledge(long position) {
-        if (ending) {
-            ending = shipping.catchUp(); // After a failure, later calls do not try again.
+        if (catchesUpAtOnce) {
+            catchesUpAtOnce = shipping.catchUp(); // After a failure, later calls do not try again.
         }
         shipping.awaitAcknowledgeable(position);
     }
@@ -93,7 +99,7 @@ final class ShippedStore extends ForwardingStore {
      */
     @Override
     public void end() {
-        ending = true;
+        catchesUpAtOnce = true;
         shipRest();
         shipping.resign();
     }

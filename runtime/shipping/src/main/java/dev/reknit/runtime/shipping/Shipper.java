@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Ships successive states of a store to a site. Each shipment leaves a crash-consistent copy there, so ordinary
  * recovery can open it. Files are shipped byte for byte, so encrypted data stays encrypted.
  *
- * <p>Most shipments are a {@link Tail} with the changes. After a failure, and when tails have piled up, a
- * {@link Manifest}, also called an index, begins a new generation. An unchanged store causes no request.
+ * <p>Most shipments are a {@link Tail} with the changes. After a failure, and when tails have piled up, a {@link
+ * Manifest} of all files, the <i>index</i>, begins a new generation. An unchanged store causes no request.
  *
  * <p>This class starts no threads. One thread ships, a second may sweep, and a third may send heartbeats.
  *
@@ -55,10 +55,13 @@ final class Shipper {
 
     // ---- Used only by the thread that ships
 
-    /** Created together with {@link #upload}, by the first shipment of a term. */
-    private @Nullable LossGuard guard;
+    /**
+     * Keeps files at the site that were lost locally. Created with {@link #upload}, by the first shipment of a term.
+     */
+    private @Nullable LossGuard lossGuard;
 
     private @Nullable Upload upload;
+    /** Finds how far the journal's files, the <i>segments</i>, are filled. */
     private LogCursor cursor;
     /** The store's count of erasures in the latest pin that a shipment has used. */
     private long erasures;
@@ -141,7 +144,7 @@ final class Shipper {
         }
         if (upload == null) {
             upload = new Upload(site, folder, ObjectName.STORE, currentTerm.token(), tenure.history(), listener);
-            guard = new LossGuard(folder, upload, keys);
+            lossGuard = new LossGuard(folder, upload, keys);
             if (tenure.hasUnshippedErasure()) {
                 upload.erased();
             }
@@ -152,7 +155,7 @@ final class Shipper {
             erasures = pin.erasures();
             cursor = new LogCursor(folder);
             upload.erased();
-            before = null;
+            before = null; // The erasure has rewritten files, so the state at the site is no basis for a tail.
         }
         boolean isUnchanged = before != null && before.pin.equals(pin) && lostObjects.isEmpty();
         lastShipped = isUnchanged ? before : send(currentTerm, upload, before, pin, millis);
@@ -161,23 +164,27 @@ final class Shipper {
         tenure.shippedErasures(pin.erasures());
     }
 
-    /** Ships a pinned state as an index or a tail. {@code before} is null if the state at the site is unknown. */
+    /**
+     * Ships a pinned state as an index or a tail. {@code before} is the state to which a tail could be added; null at
+     * first, and after a failure or an erasure.
+     */
     private Shipped send(Term currentTerm, Upload to, @Nullable Shipped before, Pin pin, long millis)
             throws IOException {
         if (before == null) {
-            to.distrustUnsent();
+            to.distrustUnsent(); // Verifies again the files that an earlier shipment has failed to deliver.
         }
-        List<StoreFiles.Part> segments = cursor.advance(pin.first(), pin.position());
-        List<StoreFiles.Part> verifiedSegments = to.verify(segments);
+        List<StoreFiles.Part> localSegments = cursor.advance(pin.first(), pin.position());
+        List<StoreFiles.Part> verifiedSegments = to.verify(localSegments);
         Shipped shipped = new Shipped(pin, verifiedSegments.get(0).name());
         boolean onlyLogGrew = before != null
                 && before.firstSegment.equals(shipped.firstSegment)
                 && before.pin.snapshots().equals(pin.snapshots())
                 && !to.needsIndex();
-        List<StoreFiles.Part> parts = onlyLogGrew ? verifiedSegments : allFiles(to, segments, pin);
-        Upload.Generation current = generation;
+        // allFiles verifies the segments itself, so it needs them as they are locally, not as they are at the site.
+        List<StoreFiles.Part> parts = onlyLogGrew ? verifiedSegments : allFiles(to, localSegments, pin);
+        Upload.Generation nextGeneration = generation;
         if (before == null || to.needsIndex()) {
-            current = to.index(pin.position(), millis, parts, () -> {
+            nextGeneration = to.index(pin.position(), millis, parts, () -> {
                 checkHolds(pin);
                 // Confirm the term first, because writing an index would make an empty mount point look like the site.
                 confirm(currentTerm);
@@ -188,18 +195,18 @@ final class Shipper {
             to.tail(pin.position(), millis, parts, List.copyOf(deleted), () -> checkHolds(pin));
         }
         confirm(currentTerm); // The shipment counts only if no takeover has begun before it was written.
-        generation = current;
+        generation = nextGeneration;
         return shipped;
     }
 
     /** Verifies the local segments and the pinned snapshots, and adds the files that only the site still has. */
-    private List<StoreFiles.Part> allFiles(Upload to, List<StoreFiles.Part> segments, Pin pin) throws IOException {
-        List<StoreFiles.Part> parts = new ArrayList<>(segments);
+    private List<StoreFiles.Part> allFiles(Upload to, List<StoreFiles.Part> localSegments, Pin pin) throws IOException {
+        List<StoreFiles.Part> parts = new ArrayList<>(localSegments);
         for (Snapshot each : pin.snapshots()) {
             parts.add(new StoreFiles.Part(
                     Snapshot.file(each.number()), each.bytes(), /* end= */ each.bytes(), /* next= */ 0));
         }
-        return Objects.requireNonNull(guard).complete(to.verify(parts), pin);
+        return Objects.requireNonNull(lossGuard).complete(to.verify(parts), pin);
     }
 
     private void checkHolds(Pin pin) throws IOException {
@@ -208,6 +215,7 @@ final class Shipper {
         }
     }
 
+    /** Throws if the term no longer holds, and then drops it, so that the next shipment begins another. */
     private void confirm(Term currentTerm) throws IOException {
         if (!tenure.confirm(currentTerm)) {
             term = null;
@@ -253,7 +261,7 @@ final class Shipper {
         } catch (IOException e) {
             isSent = false;
         }
-        mustConfirmTerm.compareAndSet(false, !isSent); // Never clears the flag.
+        mustConfirmTerm.compareAndSet(false, !isSent); // Sets the flag after a failure, and never clears it.
         return isSent;
     }
 }

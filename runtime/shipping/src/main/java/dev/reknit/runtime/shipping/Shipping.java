@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>To close, {@link #settle} makes the final shipment, and {@link #stop} ends the threads. If the process is about
  *       to exit, {@link #resign} follows {@code settle} instead, and gives up the lease.
  * </ol>
+ *
+ * <p>Problems have three degrees: {@link #trouble} is a failed round, {@link #siteHangs} a round that does not end, and
+ * {@link #failure} the end of the store. Only the last is permanent.
  */
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
@@ -61,7 +64,12 @@ final class Shipping implements ShippingListener {
     /** Whether the store may be opened only if the site is reachable. */
     private final boolean needsSite;
 
+    /**
+     * The ages of the records that the site lacks. A shipment calls {@code depart} when it starts, and {@code arrive}
+     * when it has succeeded.
+     */
     private final Backlog backlog;
+
     private final MeterSet meters;
 
     // ---- Workers
@@ -88,8 +96,8 @@ final class Shipping implements ShippingListener {
     private volatile @Nullable Throwable trouble;
 
     /**
-     * Whether a wait for the site has timed out since the last shipping round ended. While this is set, further waits
-     * are skipped.
+     * Whether a wait for the site has timed out. {@link #awaitOrNoteHang} sets this flag, and the end of a shipping
+     * round clears it. While it is set, optional waits are skipped.
      */
     private volatile boolean siteHangs;
 
@@ -103,7 +111,7 @@ final class Shipping implements ShippingListener {
 
     private volatile boolean closed;
     /** Whether {@link #settle} has run, so that the next heartbeat is marked as the last. */
-    private volatile boolean isSettled;
+    private volatile boolean isFinalShipmentOver;
 
     private Shipping(
             String name,
@@ -141,7 +149,7 @@ final class Shipping implements ShippingListener {
         heartbeat = worker(
                 "heartbeat",
                 settings.heartbeat(site),
-                () -> wakeLogUnless(shipper.beat(isSettled)),
+                () -> wakeLogWorkerUnless(shipper.beat(isFinalShipmentOver)),
                 StoreCode.SHIPPING_INTERRUPTED);
     }
 
@@ -177,13 +185,14 @@ final class Shipping implements ShippingListener {
     }
 
     private void start() throws IOException {
-        StoreLease needed = lease;
-        if (needed != null) {
-            takeLease(needed);
+        StoreLease configured = lease;
+        if (configured != null) {
+            takeLease(configured);
         }
 
         logWorker.start();
-        boolean reached = await(firstContact, needsSite ? settings.patience().toNanos() : OPTIONAL_WAIT_NANOS);
+        boolean reached =
+                awaitOrNoteHang(firstContact, needsSite ? settings.patience().toNanos() : OPTIONAL_WAIT_NANOS);
         check();
         if (needsSite && !reached) {
             throw new IOException(describeTrouble(), trouble);
@@ -194,14 +203,14 @@ final class Shipping implements ShippingListener {
         environment.metrics().show(meters);
     }
 
-    private void takeLease(StoreLease needed) throws IOException {
+    private void takeLease(StoreLease configured) throws IOException {
         IoThread.call(() -> {
             tenure.check(); // A store that was taken over must not keep the lease from its successor.
-            needed.take();
+            configured.take();
             return true;
         });
         Duration pause = settings.guard().length().dividedBy(3);
-        renewal = worker("lease", pause, () -> renew(needed), StoreCode.SHIPPING_LEASE_RENEWAL_FAILED);
+        renewal = worker("lease", pause, () -> renew(configured), StoreCode.SHIPPING_LEASE_RENEWAL_FAILED);
         renewal.start();
     }
 
@@ -211,7 +220,7 @@ final class Shipping implements ShippingListener {
         maintenanceWorkers.add(worker(
                 "sweep",
                 settings.heartbeat(site).multipliedBy(2),
-                () -> wakeLogUnless(shipper.sweep(sweeper)),
+                () -> wakeLogWorkerUnless(shipper.sweep(sweeper)),
                 StoreCode.SHIPPING_CLEANUP_FAILED));
         if (settings.backups() != null) {
             BackupShipper backups = new BackupShipper(
@@ -236,6 +245,10 @@ final class Shipping implements ShippingListener {
 
     // ---- The workers' rounds
 
+    /**
+     * Creates a worker, which is not started yet. A {@link StoreFailedException} of its job stops the store; other
+     * failures are reported.
+     */
     private Worker worker(String job, Duration pause, Worker.Job work, StoreCode onFailure) {
         Worker worker = new Worker("reknit-ship-" + job + " " + name, pause, work, why -> {
             if (why instanceof StoreFailedException ended) {
@@ -273,7 +286,7 @@ final class Shipping implements ShippingListener {
             throw e;
         } finally {
             siteHangs = false;
-            firstContact.complete(false);
+            firstContact.complete(false); // Has no effect if this or an earlier round has completed it.
         }
     }
 
@@ -292,7 +305,10 @@ final class Shipping implements ShippingListener {
         signal();
     }
 
-    private void wakeLogUnless(boolean siteIsIntact) {
+    /**
+     * Starts a shipment early if a heartbeat or a sweep has found a problem, which that shipment repairs or reports.
+     */
+    private void wakeLogWorkerUnless(boolean siteIsIntact) {
         if (!siteIsIntact) {
             logWorker.wake();
         }
@@ -346,7 +362,9 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** Returns whether the loss limit allows a position to be acknowledged. */
+    /**
+     * Returns whether the loss limit allows a position to be acknowledged. After {@link #resign}, no loss is allowed.
+     */
     private boolean isShippedEnough(long position) {
         long limit = resigned ? 0 : settings.maxLossNanos();
         return limit == NO_LOSS_LIMIT
@@ -359,7 +377,9 @@ final class Shipping implements ShippingListener {
         return backlog.shipped() > 0;
     }
 
-    /** Returns whether calls need not wait for the lease: it is held, not configured, or replaced by the site. */
+    /**
+     * Returns whether calls need not wait for the lease: it is held, not configured, or given up by {@link #resign}.
+     */
     private boolean isLeaseSatisfied() {
         return lease == null || lease.isHeld() || resigned;
     }
@@ -368,7 +388,7 @@ final class Shipping implements ShippingListener {
         notifyAll();
     }
 
-    /** Returns the last position that counts as durable with regard to the site. */
+    /** Returns an upper bound for the durable position: the shipped one if no loss is allowed, and otherwise none. */
     long safe() {
         return settings.maxLossNanos() == 0 ? backlog.shipped() : Long.MAX_VALUE;
     }
@@ -378,11 +398,14 @@ final class Shipping implements ShippingListener {
      * succeeded.
      */
     boolean catchUp() {
-        return !siteHangs && await(logWorker.round(), OPTIONAL_WAIT_NANOS);
+        return !siteHangs && awaitOrNoteHang(logWorker.round(), OPTIONAL_WAIT_NANOS);
     }
 
-    /** Waits for some work and returns its result. Returns false if the site makes no progress for the given time. */
-    private boolean await(CompletableFuture<Boolean> work, long nanos) {
+    /**
+     * Waits for some work and returns its result. If the site makes no progress for the given time, sets {@link
+     * #siteHangs} and returns false.
+     */
+    private boolean awaitOrNoteHang(CompletableFuture<Boolean> work, long nanos) {
         long began = System.nanoTime();
         while (!work.isDone() && silentNanos(began) < nanos) {
             work.copy()
@@ -399,6 +422,10 @@ final class Shipping implements ShippingListener {
         return Math.min(now - since, now - progressNanos);
     }
 
+    /**
+     * Notes that the site has answered, which extends the waits for it. Aborts the calling job once the store is
+     * closed.
+     */
     @Override
     public void progress() throws IOException {
         if (closed) {
@@ -439,15 +466,18 @@ final class Shipping implements ShippingListener {
      */
     void settle() {
         if (catchUp()) {
-            maintenanceWorkers.stream().map(Worker::round).toList().forEach(each -> await(each, OPTIONAL_WAIT_NANOS));
+            maintenanceWorkers.stream()
+                    .map(Worker::round)
+                    .toList()
+                    .forEach(each -> awaitOrNoteHang(each, OPTIONAL_WAIT_NANOS));
             catchUp(); // Replaces the objects that the sweep found damaged.
             store.pruneRest();
         } else if (failure == null) {
             report(StoreCode.SHIPPING_INCOMPLETE, describeTrouble());
         }
-        isSettled = true;
+        isFinalShipmentOver = true;
         if (!siteHangs) {
-            await(heartbeat.round(), OPTIONAL_WAIT_NANOS);
+            awaitOrNoteHang(heartbeat.round(), OPTIONAL_WAIT_NANOS);
         }
     }
 
@@ -459,7 +489,7 @@ final class Shipping implements ShippingListener {
         Worker renewing = renewal;
         if (lease != null && renewing != null) {
             resigned = true;
-            await(renewing.stop(), OPTIONAL_WAIT_NANOS);
+            awaitOrNoteHang(renewing.stop(), OPTIONAL_WAIT_NANOS);
             lease.close();
         }
     }
@@ -467,7 +497,10 @@ final class Shipping implements ShippingListener {
     /** Stops the threads, and releases the lease. */
     void stop() {
         closed = true;
-        workers.stream().map(Worker::stop).toList().forEach(each -> await(each, siteHangs ? 0 : OPTIONAL_WAIT_NANOS));
+        workers.stream()
+                .map(Worker::stop)
+                .toList()
+                .forEach(each -> awaitOrNoteHang(each, siteHangs ? 0 : OPTIONAL_WAIT_NANOS));
         if (lease != null) {
             lease.close();
         }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The settings {@code reknit.store.<name>.ship.…} ({@code docs/disaster-recovery.md}).
  *
  * @param every the longest pause between shipments
- * @param maxLossNanos {@link Long#MAX_VALUE} if calls never wait
+ * @param maxLossNanos the maximum age of an acknowledged record that the site lacks; {@link Long#MAX_VALUE} if calls
+ *     never wait
  * @param patience how long a call waits for the site or the lease before the store fails
  * @param guard the quorum whose lease the store needs, if any
  * @param backups the folder of the store's backups; null if it has none, or they are remote
@@ -48,27 +49,27 @@ record ShippingSettings(
     static final Set<String> WORDS =
             Set.of(TO, EVERY, MAX_LOSS, TIMEOUT, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
 
-    /** Reads the {@code ship} properties in {@code settings}. {@code store} has those of the store as a whole. */
-    static ShippingSettings of(StoreSettings settings, StoreSettings store) {
+    /** Reads the properties below {@code ship}. {@code store} has those of the store as a whole. */
+    static ShippingSettings of(StoreSettings ship, StoreSettings store) {
         String backups = store.textOfPart("backup.to");
-        String members = settings.text(QUORUM, "");
-        Duration lease = within(settings, LEASE, Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofHours(1));
-        long maxLoss = parseMaxLoss(settings, /* hasQuorum= */ !members.isEmpty());
+        String members = ship.text(QUORUM, "");
+        Duration lease = within(ship, LEASE, Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofHours(1));
+        long maxLoss = parseMaxLoss(ship, /* hasQuorum= */ !members.isEmpty());
         return new ShippingSettings(
-                within(settings, EVERY, Duration.ofSeconds(1), Duration.ofMillis(1), LONGEST),
+                within(ship, EVERY, Duration.ofSeconds(1), Duration.ofMillis(1), LONGEST),
                 maxLoss,
                 within(
-                        settings,
-                        settings.nameOrAlias(TIMEOUT, PATIENCE),
+                        ship,
+                        ship.nameOrAlias(TIMEOUT, PATIENCE),
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
                         LONGEST),
                 members.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(members, lease),
                 !backups.isEmpty() && Locations.parse(backups) instanceof Location.Local local ? local.path() : null,
-                within(settings, GRACE, LONGEST, Duration.ZERO, Duration.ofDays(365)),
-                settings.text(HEARTBEAT, "").isEmpty()
+                within(ship, GRACE, LONGEST, Duration.ZERO, Duration.ofDays(365)),
+                ship.text(HEARTBEAT, "").isEmpty()
                         ? Duration.ZERO
-                        : within(settings, HEARTBEAT, Duration.ZERO, Duration.ofMillis(100), Duration.ofHours(1)),
+                        : within(ship, HEARTBEAT, Duration.ZERO, Duration.ofMillis(100), Duration.ofHours(1)),
                 FolderStoreSettings.of(store).keys());
     }
 
@@ -84,6 +85,7 @@ record ShippingSettings(
                         .toNanos();
     }
 
+    /** Reads a duration, or takes the default {@code otherwise}, and rejects one outside of the given bounds. */
     private static Duration within(
             StoreSettings settings, String property, Duration otherwise, Duration least, Duration most) {
         Duration value = settings.duration(property, otherwise);

@@ -31,6 +31,10 @@ final class SiteFile extends ReadFile {
     /** The number of bytes that were fetched exactly as requested, instead of in blocks. */
     private long exactBytes;
 
+    /**
+     * The offset of the block that was read last. Initially the one before the first, so that reading from the start is
+     * sequential.
+     */
     private long lastBlock = -BLOCK;
 
     record Range(String object, long offset, int length) {}
@@ -45,7 +49,11 @@ final class SiteFile extends ReadFile {
     @Override
     public synchronized int read(long position, ByteBuffer into) throws IOException {
         long end = Math.min(size, position + into.remaining());
-        boolean isExact = size > SMALL && countReadAndTestExact(end - position);
+        boolean isExact = false;
+        if (size > SMALL) {
+            isExact = isExactRead(end - position);
+            reads++;
+        }
         exactBytes += isExact ? Math.max(0, end - position) : 0;
         long at = position;
         while (at < end) {
@@ -62,9 +70,8 @@ final class SiteFile extends ReadFile {
     }
 
     /** Returns whether a read is one of the first, or is large while the exact reads amount to less than a block. */
-    private boolean countReadAndTestExact(long length) {
-        boolean isInitial = reads++ < EXACT_READS;
-        return isInitial || (length >= SMALL && exactBytes < BLOCK);
+    private boolean isExactRead(long length) {
+        return reads < EXACT_READS || (length >= SMALL && exactBytes < BLOCK);
     }
 
     /** Returns the block that contains a position, and starts to prefetch if it follows the previous block. */

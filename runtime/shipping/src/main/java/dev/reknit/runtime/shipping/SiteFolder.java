@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SiteFolder implements RemoteFolder {
     /** The maximum number of concurrent uploads. */
-    private static final int UPLOADS = 3;
+    private static final int MAX_UPLOADS = 3;
 
     private final Site site;
 
@@ -36,6 +36,7 @@ final class SiteFolder implements RemoteFolder {
 
     private final ObjectCache<SiteFile.Range, FutureTask<byte[]>> cache = new ObjectCache<>();
     private final Map<String, Draft> drafts = new HashMap<>();
+    /** The uploads that have not been awaited yet, by file name, oldest first. */
     private final Map<String, FutureTask<Boolean>> uploads = new LinkedHashMap<>();
 
     /**
@@ -49,6 +50,9 @@ final class SiteFolder implements RemoteFolder {
         this.lock = lock;
     }
 
+    /**
+     * Returns {@link #sizes}, and lists the site if they are not cached. A writer then also deletes unfinished uploads.
+     */
     private Map<String, Long> sizes() throws IOException {
         if (sizes == null) {
             Map<String, Long> found = new HashMap<>();
@@ -66,7 +70,7 @@ final class SiteFolder implements RemoteFolder {
 
     @Override
     public synchronized List<String> list() throws IOException {
-        if (lock == null) {
+        if (lock == null) { // A reader lists the site each time, since a writer may have changed it.
             Map<String, Long> before = sizes;
             sizes = null;
             if (!sizes().equals(before)) {
@@ -112,17 +116,18 @@ final class SiteFolder implements RemoteFolder {
             throw new NoSuchFileException(from);
         }
         boolean isPack = from.equals(BackupFile.PACK.unborn()); // The temporary name of a new pack.
-        awaitUploads(isPack ? UPLOADS - 1 : 0); // A pack needs only room for one more upload.
+        awaitUploads(isPack ? MAX_UPLOADS - 1 : 0); // A pack needs only room for one more upload.
         checkLock();
         boolean exists = sizes().put(to, (long) bytes.length) != null;
         uploads.put(to, IoThread.begin(() -> upload(to, bytes, exists)));
-        awaitUploads(isPack ? UPLOADS : 0);
+        awaitUploads(isPack ? MAX_UPLOADS : 0); // Any other file waits for its own upload.
         if (draft == null) {
-            delete(from);
+            delete(from); // An existing object is renamed by copying it.
         }
     }
 
     private boolean upload(String name, byte[] bytes, boolean exists) throws IOException {
+        // Terms.create also succeeds if a repeated request finds the object that it has written itself.
         if (exists) {
             cache.clear();
             site.replace(name, bytes);
@@ -132,7 +137,10 @@ final class SiteFolder implements RemoteFolder {
         return true;
     }
 
-    /** Waits for the oldest uploads, until at most the given number remain. */
+    /**
+     * Waits for the oldest uploads, until at most the given number remain. If one fails, waits for all, and forgets the
+     * cached sizes, which count every upload as successful.
+     */
     private void awaitUploads(int remaining) throws IOException {
         try {
             var oldest = uploads.values().iterator();

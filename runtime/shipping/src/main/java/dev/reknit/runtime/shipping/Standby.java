@@ -59,8 +59,8 @@ public final class Standby implements AutoCloseable {
     private final Site site;
     private final @Nullable ClassLoader loader;
     private final Terms terms;
-    private final Download store;
-    private Download backups;
+    private final Download storeDownload;
+    private Download backupsDownload;
     /** The name given to {@link #useRepository}; empty for the repository that was shipped last. */
     private String repository = "";
     /** Whether {@link #useGeneration} has chosen the state, which may then be older than the heartbeat. */
@@ -92,8 +92,8 @@ public final class Standby implements AutoCloseable {
         this.site = site;
         this.loader = loader;
         terms = new Terms(site);
-        store = new Download(site, ObjectName.STORE);
-        backups = new Download(site, ObjectName.BACKUPS);
+        storeDownload = new Download(site, ObjectName.STORE);
+        backupsDownload = new Download(site, ObjectName.BACKUPS);
     }
 
     /**
@@ -107,7 +107,7 @@ public final class Standby implements AutoCloseable {
 
     /** Fetches an earlier state of the store, by a name from {@link #generations}, instead of the newest. */
     public void useGeneration(String name) {
-        store.choose(name);
+        storeDownload.choose(name);
         isEarlierState = true;
     }
 
@@ -120,10 +120,10 @@ public final class Standby implements AutoCloseable {
 
     /** Returns the states of the store that the site retains, oldest first, by their names. */
     public Map<String, Shipment> generations() {
-        return attempt("list the generations", () -> {
+        return perform("list the generations", () -> {
             lastTerm(); // Throws if nothing was shipped.
             Map<String, Shipment> all = new LinkedHashMap<>();
-            for (Manifest each : store.generations()) {
+            for (Manifest each : storeDownload.generations()) {
                 all.put(each.name().generation(), shipment(each, each.name().token()));
             }
             return all;
@@ -136,10 +136,10 @@ public final class Standby implements AutoCloseable {
      */
     @SuppressWarnings("exports")
     public Map<String, JournalCopy> states() {
-        return attempt("list the generations", () -> {
+        return perform("list the generations", () -> {
             Map<String, JournalCopy> all = new LinkedHashMap<>();
-            for (Manifest each : store.generations()) {
-                all.put(each.name().generation(), each.open(store, null));
+            for (Manifest each : storeDownload.generations()) {
+                all.put(each.name().generation(), each.open(storeDownload, null));
             }
             return all;
         });
@@ -148,11 +148,11 @@ public final class Standby implements AutoCloseable {
     /** Returns the last state of each history that the site retains, newest first; otherwise like {@link #states}. */
     @SuppressWarnings("exports")
     public List<JournalCopy> histories() {
-        return attempt("list the generations", () -> {
+        return perform("list the generations", () -> {
             List<JournalCopy> all = new ArrayList<>();
-            for (Manifest each : store.lastOfEachHistory()) {
+            for (Manifest each : storeDownload.lastOfEachHistory()) {
                 Heartbeat beat = Heartbeat.latest(site, each.name().token());
-                all.add(each.open(store, beat == null ? null : beat.copyId()));
+                all.add(each.open(storeDownload, beat == null ? null : beat.copyId()));
             }
             return all;
         });
@@ -161,34 +161,35 @@ public final class Standby implements AutoCloseable {
     /** Returns the state that a takeover would fetch; otherwise like {@link #states}. */
     @SuppressWarnings("exports")
     public JournalCopy newest() {
-        return attempt("read the store", () -> requireShipped(store.latest()).open(store, null));
+        return perform(
+                "read the store", () -> requireShipped(storeDownload.latest()).open(storeDownload, null));
     }
 
     /** Returns the names of the shipped backup repositories. */
     public List<String> repositories() {
-        return attempt("list the repositories", () -> BackupShipper.cargoes(site));
+        return perform("list the repositories", () -> BackupShipper.cargoes(site));
     }
 
     /** Returns the length of the lease that a takeover has to wait out; zero if there is none. */
     public Duration lease() {
-        return attempt("read the term", () -> guard().length());
+        return perform("read the term", () -> guard().length());
     }
 
     /**
      * Returns the position up to which the site has a store's log. This is the position of the takeover if there was
      * one, and otherwise that of the last shipment.
      *
-     * @param first the folder of the store at the primary site, which may be in use
+     * @param primaryFolder the folder of the store at the primary site, which may be in use
      */
-    public long reach(Folder first) {
-        return attempt("read the position of " + first, () -> {
-            Ticket ticket = Ticket.in(first);
+    public long reach(Folder primaryFolder) {
+        return perform("read the position of " + primaryFolder, () -> {
+            Ticket ticket = Ticket.in(primaryFolder);
             if (!ticket.owns(terms.read(ticket.token()))) {
                 throw new IOException("that store was not shipped there; name the site that its ship.to names");
             }
             long cut = terms.cutAfter(ticket.token());
             boolean wasTakenOver = cut >= 0;
-            return wasTakenOver ? cut : requireShipped(store.latest()).position();
+            return wasTakenOver ? cut : requireShipped(storeDownload.latest()).position();
         });
     }
 
@@ -200,7 +201,7 @@ public final class Standby implements AutoCloseable {
      * @param folder an empty one, or that of a standby
      */
     public Shipment update(Folder folder) {
-        return attempt("fetch the store", () -> {
+        return perform("fetch the store", () -> {
             Manifest manifest = fetchStore(folder);
             return shipment(manifest, manifest.name().token());
         });
@@ -212,27 +213,27 @@ public final class Standby implements AutoCloseable {
      * @return false if none were shipped
      */
     public boolean updateBackups(Folder folder) {
-        return attempt("fetch the backups", () -> {
+        return perform("fetch the backups", () -> {
             Download chosen = BackupShipper.choose(site, repository);
-            if (!chosen.cargo().equals(backups.cargo())) {
-                backups = chosen; // Otherwise keep the download that knows what the folder has.
+            if (!chosen.cargo().equals(backupsDownload.cargo())) {
+                backupsDownload = chosen; // Otherwise keep the download that knows what the folder has.
             }
-            Manifest latest = backups.latest();
+            Manifest latest = backupsDownload.latest();
             if (latest == null || latest.files().isEmpty()) {
                 return false;
             }
             byte[] id = SmallFiles.read(folder, BackupShipper.ID);
             if (id != null && !BackupShipper.hasId(latest, id)) {
                 throw new IOException(
-                        folder + " has another repository than " + backups.cargo() + "; name an empty folder");
+                        folder + " has another repository than " + backupsDownload.cargo() + "; name an empty folder");
             }
-            Manifest fetched = fetch(folder, backups, BackupShipper::isOurs);
+            Manifest fetched = fetch(folder, backupsDownload, BackupShipper::isOurs);
             return fetched != null;
         });
     }
 
     private Manifest fetchStore(Folder folder) throws IOException {
-        Manifest fetched = fetch(folder, store, name -> StoreLayout.isData(name.replaceFirst("\\.tmp$", "")));
+        Manifest fetched = fetch(folder, storeDownload, name -> StoreLayout.isData(name.replaceFirst("\\.tmp$", "")));
         if (fetched == null && StandbyMark.in(folder).token() > 0) {
             throw new IOException("nothing is there. If it is lost, " + AS_IT_IS);
         }
@@ -293,7 +294,7 @@ public final class Standby implements AutoCloseable {
      *     data has arrived
      */
     public Shipment takeOver(Folder folder, Consumer<Folder> check) {
-        return attempt("take over", () -> performTakeover(folder, check, () -> beginTakeoverTerm(folder)));
+        return perform("take over", () -> performTakeover(folder, check, () -> beginTakeoverTerm(folder)));
     }
 
     /**
@@ -301,7 +302,7 @@ public final class Standby implements AutoCloseable {
      * site is still alive.
      */
     Optional<Shipment> takeOverIfAbandoned(Folder folder, Consumer<Folder> check, Clock clock) {
-        return attempt("restore " + folder, () -> {
+        return perform("restore " + folder, () -> {
             Term last = lastTermToTakeOver(folder);
             if (last == null) {
                 return Optional.empty();
@@ -348,12 +349,12 @@ public final class Standby implements AutoCloseable {
                 take(lease);
             }
             Term term = fence.run();
-            Manifest last = fetchStore(folder);
-            if (!last.files().equals(checked.files())) {
+            Manifest finalState = fetchStore(folder);
+            if (!finalState.files().equals(checked.files())) {
                 check.accept(folder);
             }
-            Shipment shipment = shipment(last, term.token());
-            becomePrimary(folder, term, last, shipment.time());
+            Shipment shipment = shipment(finalState, term.token());
+            becomePrimary(folder, term, finalState, shipment.time());
             return shipment;
         }
     }
@@ -406,7 +407,7 @@ public final class Standby implements AutoCloseable {
     /** Begins a new history at a fetched state, first at the site and then in the folder. */
     private void becomePrimary(Folder folder, Term term, Manifest state, Instant time) throws IOException {
         // The site's newest history differs from the fetched one if an earlier generation was chosen.
-        Manifest newest = Objects.requireNonNullElse(store.newestIndex(), state);
+        Manifest newest = Objects.requireNonNullElse(storeDownload.newestIndex(), state);
         History history =
                 state.history().branch(History.Cause.TAKEOVER, state.position(), time, List.of(newest.history()));
         publishTakeover(term, state, history);
@@ -418,7 +419,7 @@ public final class Standby implements AutoCloseable {
     }
 
     /** Writes the first indexes of a takeover, for the backups and the store, and records where it cuts the journal. */
-    private void publishTakeover(Term term, Manifest last, History history) throws IOException {
+    private void publishTakeover(Term term, Manifest state, History history) throws IOException {
         for (String each : BackupShipper.cargoes(site)) {
             // A damaged repository is skipped. Its damage is reported to whoever fetches it.
             Manifest kept = new Download(site, each).latestIfWhole(damage -> {});
@@ -426,12 +427,12 @@ public final class Standby implements AutoCloseable {
                 writeFirstIndex(term, each, kept, History.ORIGINAL);
             }
         }
-        writeFirstIndex(term, ObjectName.STORE, last, history);
+        writeFirstIndex(term, ObjectName.STORE, state, history);
         Term next = terms.read(term.token() + 1);
         if (next != null) {
             throw new IOException(next.holder() + " has taken over at the same time; continue there");
         }
-        terms.cut(term.token(), last.position());
+        terms.cut(term.token(), state.position());
     }
 
     private void writeFirstIndex(Term term, String cargo, Manifest state, History history) throws IOException {
@@ -472,7 +473,7 @@ public final class Standby implements AutoCloseable {
      * @return the state, with the token that a takeover would have
      */
     public Shipment rehearse(Folder scratch, Consumer<Folder> check) {
-        return attempt("take over", () -> {
+        return perform("take over", () -> {
             Manifest manifest = fetchNewest(scratch);
             check.accept(scratch);
             String probe = Site.unfinished("drill");
@@ -493,8 +494,8 @@ public final class Standby implements AutoCloseable {
 
     /** Throws if a takeover would reject a folder. Changes nothing. */
     public void checkUsable(Folder folder) {
-        attempt("take over", () -> {
-            checkContinued(StandbyMark.in(folder), requireShipped(store.latest()), folder);
+        perform("take over", () -> {
+            checkContinued(StandbyMark.in(folder), requireShipped(storeDownload.latest()), folder);
             return true;
         });
     }
@@ -576,7 +577,7 @@ public final class Standby implements AutoCloseable {
     }
 
     /** Runs a task once, and turns an I/O failure into a {@link StoreException} that names the operation. */
-    private <T> T attempt(String what, IoThread.Task<T> task) {
+    private <T> T perform(String what, IoThread.Task<T> task) {
         try {
             return IoThread.call(task);
         } catch (IOException e) {

@@ -12,8 +12,10 @@ import java.io.IOException;
 /**
  * The state of a standby's folder. It is stored in the marker file that prevents applications from writing there.
  *
- * @param token the token of the term that shipped the contents; 0 if no fetch has completed
+ * @param token the sequence number of the term, the period of one primary, that shipped the contents; 0 if no fetch has
+ *     completed
  * @param claim the random id of that term; 0 if it is unknown
+ * @param position the last journal position of the contents
  * @param whole false while a fetch is in progress
  * @param writer a random id of the last process that wrote to the folder
  */
@@ -33,7 +35,7 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
             throw new IOException("there is something in " + folder
                     + " that does not belong to a standby; name a new or empty folder");
         }
-        return new StandbyMark(0, 0, 0, false, 0);
+        return new StandbyMark(/* token= */ 0, /* claim= */ 0, /* position= */ 0, /* whole= */ false, /* writer= */ 0);
     }
 
     /**
@@ -71,12 +73,12 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
     }
 
     private boolean wasTakenOver(Terms terms) throws IOException {
-        return terms.cutAfter(token) >= 0;
+        return terms.cutAfter(token) >= 0; // A finished takeover records the position at which it cuts the journal.
     }
 
     /** Returns the mark for the time during which a fetch changes the folder. */
     StandbyMark changing() {
-        return new StandbyMark(token, claim, position, false, 0);
+        return new StandbyMark(token, claim, position, /* whole= */ false, /* writer= */ 0);
     }
 
     void saveIn(Folder folder) throws IOException {

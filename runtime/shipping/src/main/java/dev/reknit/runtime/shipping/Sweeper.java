@@ -24,14 +24,15 @@ import org.jspecify.annotations.Nullable;
  * generation has been read back. Not thread-safe.
  *
  * <p>A <i>cargo</i> is a store or a backup repository, and a <i>generation</i> is an index with its tails; see {@link
- * Download}. A <i>run</i> is one term of a primary, identified by its token. To <i>scrub</i> is to read back a sample
- * of the objects, once an hour.
+ * Download}. A <i>term</i> is one period in which a primary ships, and is numbered by its <i>token</i>. A
+ * <i>history</i> is a branch of the journal, which each restore or takeover begins. To <i>scrub</i> is to read back a
+ * sample of the objects, once an hour.
  *
  * <p>Of the generations that were superseded within the grace period, and that no erasure has followed, these are kept:
  *
  * <ul>
- *   <li>the previous generation, and the last generation of the previous run;
- *   <li>for each quarter of the period, the first generation that ended a run, and the first that did not;
+ *   <li>the previous generation, and the last generation of the previous term;
+ *   <li>for each quarter of the period, the first generation that ended a term, and the first that did not;
  *   <li>the last generation of each history.
  * </ul>
  */
@@ -46,8 +47,8 @@ final class Sweeper {
     private final ShippingListener listener;
     private final Map<ObjectName, Summary> summaries = new HashMap<>();
 
-    /** The time at which each object was last read back. */
-    private final Map<String, Long> verified = new ConcurrentHashMap<>();
+    /** The time at which each object was last read back. An object that was found damaged has no entry. */
+    private final Map<String, Long> intactAt = new ConcurrentHashMap<>();
 
     private long nextScrub = Long.MIN_VALUE;
 
@@ -80,7 +81,7 @@ final class Sweeper {
         Map<String, List<Extent>> needed = Map.copyOf(current.objects());
         ObjectName index = current.index().name();
         List<ObjectName> all = ObjectName.list(site, index.cargo());
-        verified.keySet().retainAll(needed.keySet());
+        intactAt.keySet().retainAll(needed.keySet());
         Set<String> lost = new TreeSet<>(needed.keySet());
         all.forEach(each -> lost.remove(each.toString()));
         List<ObjectName> obsolete = obsolete(all, current.index(), now);
@@ -90,18 +91,18 @@ final class Sweeper {
             all.stream()
                     .filter(each -> each.token() == index.token() && each.number() <= index.number())
                     .map(ObjectName::toString)
-                    .filter(each -> needed.containsKey(each) && !verified.containsKey(each))
+                    .filter(each -> needed.containsKey(each) && !intactAt.containsKey(each))
                     .forEach(toVerify::add);
         }
-        // Only the objects that are intact end up in the map verified.
+        // The results are taken from intactAt.
         Parallel.map(
                 List.copyOf(toVerify),
                 Parallel.TRANSFERS,
-                each -> verify(each, needed.getOrDefault(each, List.of()), now));
-        toVerify.stream().filter(each -> !verified.containsKey(each)).forEach(lost::add);
+                each -> readBack(each, needed.getOrDefault(each, List.of()), now));
+        toVerify.stream().filter(each -> !intactAt.containsKey(each)).forEach(lost::add);
         if (lost.isEmpty()) {
             delete(obsolete);
-        } else if (!all.isEmpty()) {
+        } else if (!all.isEmpty()) { // An empty site is not reported here, but by the next shipment.
             listener.siteDamage(lost.iterator().next() + " is damaged or missing");
         }
         return lost;
@@ -116,7 +117,7 @@ final class Sweeper {
             nextScrub = now + SCRUB_MILLIS;
             List<String> candidates = new ArrayList<>(needed.keySet());
             Collections.shuffle(candidates, new Random(now));
-            candidates.sort(Comparator.comparing(each -> verified.getOrDefault(each, Long.MIN_VALUE)));
+            candidates.sort(Comparator.comparing(each -> intactAt.getOrDefault(each, Long.MIN_VALUE)));
             long bytes = 0;
             for (int i = 0; i < Math.min(candidates.size(), SCRUB_OBJECTS) && bytes < SCRUB_BYTES; i++) {
                 sample.add(candidates.get(i));
@@ -128,13 +129,14 @@ final class Sweeper {
         return sample;
     }
 
-    private boolean verify(String object, List<Extent> extents, long now) throws IOException {
-        verified.remove(object);
+    /** Reads an object from the site, and notes in {@link #intactAt} whether it is intact. */
+    private boolean readBack(String object, List<Extent> extents, long now) throws IOException {
+        intactAt.remove(object);
         byte[] bytes = site.read(object);
         listener.progress();
         boolean isIntact = bytes != null && extents.stream().allMatch(each -> each.in(bytes) != null);
         if (isIntact) {
-            verified.put(object, now);
+            intactAt.put(object, now);
         }
         return isIntact;
     }
@@ -158,39 +160,40 @@ final class Sweeper {
             }
         }
         generations.add(Summary.of(current));
-        Set<String> needed = new HashSet<>();
+        Set<String> retainedNames = new HashSet<>();
         for (Summary each : retained(generations, now)) {
-            needed.add(each.name.toString());
-            needed.addAll(each.objects);
+            retainedNames.add(each.name.toString());
+            retainedNames.addAll(each.objects);
         }
         return earlier.stream()
-                .filter(each -> !needed.contains(each.toString()) && !isInGeneration(each, indexes.floor(each), needed))
+                .filter(each -> !retainedNames.contains(each.toString())
+                        && !isInGeneration(each, indexes.floor(each), retainedNames))
                 .toList();
     }
 
-    private static boolean isInGeneration(ObjectName object, @Nullable ObjectName index, Set<String> needed) {
-        return index != null && index.token() == object.token() && needed.contains(index.toString());
+    private static boolean isInGeneration(ObjectName object, @Nullable ObjectName index, Set<String> retainedNames) {
+        return index != null && index.token() == object.token() && retainedNames.contains(index.toString());
     }
 
     /** Selects the generations to keep; see the class comment. None from before an erasure is kept. */
     private List<Summary> retained(List<Summary> oldestFirst, long now) {
         Summary current = oldestFirst.get(oldestFirst.size() - 1);
         List<Summary> kept = new ArrayList<>();
-        Set<List<Object>> sampled = new HashSet<>();
+        Set<List<Object>> seenQuarters = new HashSet<>();
         for (int i = 0; i < oldestFirst.size() - 1 && graceMillis > 0; i++) {
             Summary each = oldestFirst.get(i);
             Summary next = oldestFirst.get(i + 1);
             if (next.followsErasure) {
                 kept.clear();
-                sampled.clear();
+                seenQuarters.clear();
             } else if (now - next.millis < graceMillis) {
-                boolean endsRun = each.name.token() != next.name.token();
+                boolean endsTerm = each.name.token() != next.name.token();
                 long quarter = each.millis * QUARTERS / graceMillis;
-                boolean isFirstInQuarter = sampled.add(List.of(quarter, endsRun));
+                boolean isFirstInQuarter = seenQuarters.add(List.of(quarter, endsTerm));
                 boolean isPrevious = next.name.equals(current.name);
-                boolean endsPreviousRun = endsRun && next.name.token() == current.name.token();
+                boolean endsPreviousTerm = endsTerm && next.name.token() == current.name.token();
                 boolean endsHistory = each.history != next.history;
-                if (isFirstInQuarter || isPrevious || endsPreviousRun || endsHistory) {
+                if (isFirstInQuarter || isPrevious || endsPreviousTerm || endsHistory) {
                     kept.add(each);
                 }
             }
@@ -199,6 +202,7 @@ final class Sweeper {
         return kept;
     }
 
+    /** Returns the summary of an index, which is downloaded once; null if the index is damaged. */
     private @Nullable Summary summary(ObjectName index) throws IOException {
         if (!summaries.containsKey(index)) {
             try {

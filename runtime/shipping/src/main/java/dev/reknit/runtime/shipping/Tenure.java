@@ -65,7 +65,7 @@ final class Tenure {
     private final Terms terms;
     private final Folder folder;
     private final Terms.Guard guard;
-    private final Duration heartbeat;
+    private final Duration heartbeatInterval;
     private final Clock clock;
     private final ShippingRefusals refusals;
     /** Identifies this folder on this machine in heartbeats, to distinguish it from a copy. */
@@ -104,13 +104,13 @@ final class Tenure {
      *
      * @param position the end of its log
      */
-    Tenure(Site site, Folder folder, long position, Terms.Guard guard, Duration heartbeat, Clock clock)
+    Tenure(Site site, Folder folder, long position, Terms.Guard guard, Duration heartbeatInterval, Clock clock)
             throws IOException {
         this.site = site;
         this.terms = new Terms(site);
         this.folder = folder;
         this.guard = guard;
-        this.heartbeat = heartbeat;
+        this.heartbeatInterval = heartbeatInterval;
         this.clock = clock;
         refusals = new ShippingRefusals(folder, site);
         place = place(folder);
@@ -319,22 +319,22 @@ final class Tenure {
             adoptHistoryIfUnknown(index);
         }
         // The last position up to which the journal at the site and this store's have the same history.
-        long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
+        long lastCommon = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
         cut = NO_CUT;
 
         boolean isReplacement = index == null ? isRestored() : supersedesTheSite(download, index);
         if (isReplacement) {
-            rejectUnseenRecords(download, index, shared, siteEnd);
-            replaceAfter(shared, siteEnd);
+            rejectUnseenRecords(download, index, lastCommon, siteEnd);
+            replaceAfter(lastCommon, siteEnd);
         } else {
-            rejectIfBehind(download, index, shared, siteEnd);
+            rejectIfBehind(download, index, lastCommon, siteEnd);
             continueAt(siteEnd, last, download, state);
         }
     }
 
     /** Lets a restored store replace the history at the site, after the position that the two share. */
-    private void replaceAfter(long shared, long siteEnd) {
-        cut = Math.min(shared, siteEnd);
+    private void replaceAfter(long lastCommon, long siteEnd) {
+        cut = Math.min(lastCommon, siteEnd);
         abandonedUpTo = siteEnd;
         shippedNothing();
     }
@@ -343,11 +343,11 @@ final class Tenure {
      * Throws unless the store has all records of the site. Only those count that it had when it was opened after its
      * last term ({@code resumedAt}), since it may have written other records at the later positions.
      */
-    private void rejectIfBehind(Download download, @Nullable Manifest index, long shared, long siteEnd)
+    private void rejectIfBehind(Download download, @Nullable Manifest index, long lastCommon, long siteEnd)
             throws IOException {
-        if (siteEnd > Math.min(shared, ticket().resumedAt())) {
+        if (siteEnd > Math.min(lastCommon, ticket().resumedAt())) {
             rejectUnreplacedHistory(download, index);
-            throw refusals.olderCopy(siteEnd, Math.min(shared, ticket().resumedAt()));
+            throw refusals.olderCopy(siteEnd, Math.min(lastCommon, ticket().resumedAt()));
         }
     }
 
@@ -372,18 +372,19 @@ final class Tenure {
     }
 
     /** Throws if the site has records that the restored store lacks, and that its restore has not seen. */
-    private void rejectUnseenRecords(Download download, @Nullable Manifest index, long shared, long siteEnd) {
+    private void rejectUnseenRecords(Download download, @Nullable Manifest index, long lastCommon, long siteEnd) {
         Map<Long, Long> seen = ticket().seen();
         if (seen == null || index == null) {
             return;
         }
-        long known = Math.max(shared, seen.getOrDefault(index.history().id(), 0L));
-        if (siteEnd <= known) {
+        long lastAccounted =
+                Math.max(lastCommon, seen.getOrDefault(index.history().id(), 0L));
+        if (siteEnd <= lastAccounted) {
             return;
         }
         // If the heartbeat is ahead of the shipped state, the last records cannot be inspected.
-        if (index.position() < siteEnd || hasChangesAfter(known, new ShippedFolder(download, index.files()))) {
-            throw refusals.unseenCalls(known + 1, siteEnd);
+        if (index.position() < siteEnd || hasChangesAfter(lastAccounted, new ShippedFolder(download, index.files()))) {
+            throw refusals.unseenCalls(lastAccounted + 1, siteEnd);
         }
     }
 
@@ -406,6 +407,8 @@ final class Tenure {
     private boolean mayBelongToAnotherProcess(Term last) throws IOException {
         boolean isOwnAttempt = ticket().owns(last) && last.token() > ticket().token();
         boolean isExcludedByLease = guard.exists() && last.guard().exists();
+        // A running store ships only in a term that it has begun and recorded in its ticket, so neither in that of a
+        // takeover nor in a mere attempt.
         if (last.isTakeover() || isOwnAttempt || isExcludedByLease) {
             return false;
         }
@@ -472,7 +475,8 @@ final class Tenure {
     boolean confirm(Term term) throws IOException {
         Term next = terms.readObject(term.token() + 1);
         if (!term.equals(terms.readObject(term.token()))) {
-            return next == null && renew(term); // The term's own object is missing, damaged or replaced.
+            // The term's own object is missing, damaged or replaced. Write it again, unless a later term exists.
+            return next == null && renew(term);
         }
         if (next != null && !ticket().owns(next)) {
             throw takenOver(next);
@@ -523,7 +527,7 @@ final class Tenure {
                     term,
                     place,
                     clock.instant().toEpochMilli(),
-                    heartbeat,
+                    heartbeatInterval,
                     shippedPosition,
                     shippedMillis,
                     isLast,

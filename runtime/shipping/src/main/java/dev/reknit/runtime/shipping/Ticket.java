@@ -18,19 +18,20 @@ import org.jspecify.annotations.Nullable;
  * A store's right to ship, stored in a file of its folder. Backups and {@code reknit copy} omit the file, so that a
  * copy is not mistaken for the original.
  *
- * <p>A term's <i>token</i> is its sequence number, and its <i>claim</i> a random id that shows who has begun it. A term
- * is <i>lost</i> if the site shows only its token.
+ * <p>A <i>term</i> is one period in which a store ships to a site. Its <i>token</i> is its sequence number, and its
+ * <i>claim</i> a random id that shows who has begun it. A term is <i>lost</i> if the site shows only its token. A
+ * <i>history</i> is a branch of the journal, which each restore or takeover begins.
  *
  * @param token the token of its last term; 0 if it never had one
  * @param site the address of that term's site
  * @param claims the claims of its last terms, including attempted ones, newest first
  * @param resumedAt the end of its journal when it was first opened after that term; a site with more records is ahead
- *     of it
+ *     of it. {@link Long#MAX_VALUE} until then
  * @param ending why the store has stopped permanently; empty if it has not
  * @param history the id of the history that the store had during its last term
  * @param hasUnshippedErasure whether the site may still have records that the store has erased
- * @param seen by history id, the last position that the restores since the last term have seen, and may abandon; null
- *     if there was no restore, or an earlier release has made it
+ * @param seen the last position of each history, by id, that the restores since the last term have found. The store may
+ *     abandon the records at the site up to there. Null if there was no restore, or an earlier release has made it
  */
 record Ticket(
         long token,
@@ -66,14 +67,15 @@ record Ticket(
                         term.token(),
                         at.toString(),
                         claims,
-                        Long.MAX_VALUE,
+                        /* resumedAt= */ Long.MAX_VALUE,
                         ending,
                         shipped.id(),
                         hasUnshippedErasure,
-                        null)
+                        /* seen= */ null)
                 .claiming(term.claim());
     }
 
+    /** Returns the ticket of a store that was opened at a position. The lowest position since the last term counts. */
     Ticket resumed(long position) {
         return new Ticket(
                 token, site, claims, Math.min(resumedAt, position), ending, history, hasUnshippedErasure, seen);
@@ -102,15 +104,15 @@ record Ticket(
             claims.add(in.readLong());
         }
         return new Ticket(
-                in.readLong(),
-                in.readUTF(),
+                /* token= */ in.readLong(),
+                /* site= */ in.readUTF(),
                 claims,
-                in.readLong(),
-                in.readUTF(),
+                /* resumedAt= */ in.readLong(),
+                /* ending= */ in.readUTF(),
                 // The file of an earlier release may end before any of the remaining fields.
-                in.available() > 0 ? in.readLong() : 0,
-                in.available() > 0 && in.readBoolean(),
-                in.available() > 0 ? readSeen(in) : null);
+                /* history= */ in.available() > 0 ? in.readLong() : 0,
+                /* hasUnshippedErasure= */ in.available() > 0 && in.readBoolean(),
+                /* seen= */ in.available() > 0 ? readSeen(in) : null);
     }
 
     private static Map<Long, Long> readSeen(DataInputStream in) throws IOException {

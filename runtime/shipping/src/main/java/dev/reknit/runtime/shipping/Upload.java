@@ -91,7 +91,7 @@ final class Upload {
     // ---- For step 2. Each index resets these fields.
 
     /** The objects that are missing or damaged at the site. */
-    private final Set<String> lost = new HashSet<>();
+    private final Set<String> lostSiteObjects = new HashSet<>();
     /** The data that an unfinished shipment has uploaded, which the next attempt need not send again. */
     private final Map<Bundler.Content, Extent> uploaded = new ConcurrentHashMap<>();
 
@@ -99,7 +99,7 @@ final class Upload {
      * The objects of the current generation, each with the extents that are used to verify it. {@link #write} adds to
      * this map, and the sweeper reads it through the {@link Generation}.
      */
-    private Map<String, List<Extent>> objects = new ConcurrentHashMap<>();
+    private Map<String, List<Extent>> generationObjects = new ConcurrentHashMap<>();
 
     /** The number of tails since the last index. */
     private int tails;
@@ -138,15 +138,15 @@ final class Upload {
         if (there != null) {
             isOfOtherHistory = there.history().id() != history.id();
             sent.putAll(there.files());
-            lost.addAll(there.objects().keySet());
-            existing.forEach(each -> lost.remove(each.toString()));
-            lost.stream().findAny().ifPresent(each -> listener.siteDamage(each + " is missing"));
+            lostSiteObjects.addAll(there.objects().keySet());
+            existing.forEach(each -> lostSiteObjects.remove(each.toString()));
+            lostSiteObjects.stream().findAny().ifPresent(each -> listener.siteDamage(each + " is missing"));
         }
     }
 
     /** Excludes the given lost objects from the next index, so that their contents are sent again. */
     void markLost(Set<String> lostObjects) {
-        lost.addAll(lostObjects);
+        lostSiteObjects.addAll(lostObjects);
         uploaded.values().removeIf(each -> lostObjects.contains(each.object()));
     }
 
@@ -196,10 +196,10 @@ final class Upload {
 
     /** Describes a file as the site has it. */
     StoreFiles.Part retained(String name) {
-        return new StoreFiles.Part(name, sent(name).size(), sent(name).end(), 0);
+        return new StoreFiles.Part(name, sentFile(name).size(), sentFile(name).end(), 0);
     }
 
-    private ShippedFile sent(String name) {
+    private ShippedFile sentFile(String name) {
         return sent.getOrDefault(name, ShippedFile.EMPTY);
     }
 
@@ -243,7 +243,7 @@ final class Upload {
             return;
         }
         substituted.remove(name);
-        List<Extent> extents = sent(name).extents();
+        List<Extent> extents = sentFile(name).extents();
         try (DataFile file = folder.open(name)) {
             int matching = countMatching(extents, file, part.end());
             if (matching == extents.size()) {
@@ -303,7 +303,8 @@ final class Upload {
             return 0;
         }
         try (DataFile copy = new ShippedFolder(download, sent).open(name)) {
-            long bytes = StoreFiles.lostBytes(file, part.end(), copy, sent(name).end(), name);
+            long bytes =
+                    StoreFiles.lostBytes(file, part.end(), copy, sentFile(name).end(), name);
             return fits(shifted(part, bytes)) ? bytes : 0;
         } catch (Download.DamageException alsoDamaged) {
             return 0;
@@ -322,7 +323,7 @@ final class Upload {
     private StoreFiles.Part shifted(StoreFiles.Part part, long shift) {
         return shift == 0
                 ? part
-                : new StoreFiles.Part(part.name(), sent(part.name()).size(), part.end() + shift, part.next());
+                : new StoreFiles.Part(part.name(), sentFile(part.name()).size(), part.end() + shift, part.next());
     }
 
     /** Returns whether the content of a file ends within its size, which a shift may prevent. */
@@ -335,7 +336,7 @@ final class Upload {
     /** Returns whether tails have piled up, or cannot express the change. A large index is written less often. */
     boolean needsIndex() {
         int maxTails = Math.min(MAX_TAILS, Math.max(MIN_TAILS, sent.size() / FILES_PER_TAIL));
-        return tails >= maxTails || garbageLeft <= 0 || isRewritten || followsErasure || !lost.isEmpty();
+        return tails >= maxTails || garbageLeft <= 0 || isRewritten || followsErasure || !lostSiteObjects.isEmpty();
     }
 
     /**
@@ -349,7 +350,7 @@ final class Upload {
         Bundler bundler = new Bundler(lastObjectName, uploaded, this::write);
         Map<StoreFiles.Part, List<Supplier<Extent>>> planned = new HashMap<>();
         for (StoreFiles.Part each : parts) {
-            if (each.end() > sent(each.name()).end()) {
+            if (each.end() > sentFile(each.name()).end()) {
                 FilePlan plan = new FilePlan(each, bundler);
                 planned.put(each, plan.withGrowth());
             }
@@ -358,7 +359,7 @@ final class Upload {
         Tail tail = new Tail(position, millis, deleted, resolved(planned), payload);
         check.run();
         write(lastObjectName.toString(), tail.bytes());
-        deleted.forEach(each -> garbageLeft -= sent(each).end());
+        deleted.forEach(each -> garbageLeft -= sentFile(each).end());
         tail.applyTo(sent);
         deleted.forEach(compared::remove);
         deleted.forEach(substituted::remove);
@@ -384,10 +385,10 @@ final class Upload {
         check.run();
         // A new map leaves the previous generation's intact. It is assigned first, so that write() adds the index to
         // it.
-        objects = new ConcurrentHashMap<>(index.objects());
+        generationObjects = new ConcurrentHashMap<>(index.objects());
         write(lastObjectName.toString(), index.bytes());
         continueFrom(index);
-        return new Generation(index, objects);
+        return new Generation(index, generationObjects);
     }
 
     /** Resets the bookkeeping to an index that the site now has. */
@@ -398,7 +399,7 @@ final class Upload {
         substituted.retainAll(sent.keySet());
         shifts.keySet().retainAll(sent.keySet());
         uploaded.clear();
-        lost.clear();
+        lostSiteObjects.clear();
         download.forgetObjects();
         tails = 0;
         garbageLeft = TOLERATED_GARBAGE + index.dataBytes() / 2;
@@ -413,12 +414,12 @@ final class Upload {
      */
     private Predicate<Extent> mustMove(List<StoreFiles.Part> parts) {
         Map<String, Integer> used = parts.stream()
-                .flatMap(each -> sent(each.name()).extents().stream())
+                .flatMap(each -> sentFile(each.name()).extents().stream())
                 .distinct()
                 .collect(Collectors.toMap(Extent::object, Extent::length, Integer::sum));
-        int slack = isRewritten || followsErasure ? 1 : 2;
+        int slack = isRewritten || followsErasure ? 1 : 2; // An object may be this many times its used bytes.
         return each -> each.object().endsWith(ObjectName.TAIL)
-                || lost.contains(each.object())
+                || lostSiteObjects.contains(each.object())
                 || slack * used.getOrDefault(each.object(), 0) < each.objectBytes();
     }
 
@@ -435,7 +436,7 @@ final class Upload {
         if (!Terms.create(site, object, bytes)) {
             throw new IOException("something else has written " + object + "; give each store a site of its own");
         }
-        objects.put(object, List.of(Extent.of(object, bytes)));
+        generationObjects.put(object, List.of(Extent.of(object, bytes)));
         listener.progress();
     }
 
@@ -455,7 +456,7 @@ final class Upload {
 
         /** Plans the file's existing extents. Those that must move, or are to be merged, are sent again. */
         FilePlan compacting(Predicate<Extent> mustMove) throws IOException {
-            List<Extent> sentExtents = sent(part.name()).extents();
+            List<Extent> sentExtents = sentFile(part.name()).extents();
             int firstMerged = firstToMerge(sentExtents, mustMove);
             long at = 0;
             for (int i = 0; i < sentExtents.size(); i++) {
@@ -476,7 +477,7 @@ final class Upload {
          * with the bytes that follow it if they are of comparable size, so that a segment consists of few extents.
          */
         private int firstToMerge(List<Extent> sentExtents, Predicate<Extent> mustMove) {
-            long followingBytes = part.end() - sent(part.name()).end();
+            long followingBytes = part.end() - sentFile(part.name()).end();
             int first = sentExtents.size();
             while (first > 0) {
                 Extent before = sentExtents.get(first - 1);
@@ -506,7 +507,7 @@ final class Upload {
 
         /** Plans the bytes that the file has gained since it was last sent, and returns all planned extents. */
         List<Supplier<Extent>> withGrowth() throws IOException {
-            for (long at = sent(part.name()).end(); at < part.end(); at += Bundler.LARGEST) {
+            for (long at = sentFile(part.name()).end(); at < part.end(); at += Bundler.LARGEST) {
                 try (DataFile file = folder.open(part.name())) {
                     send(Extent.read(file, localOffset(at), (int) Math.min(Bundler.LARGEST, part.end() - at)));
                 }

@@ -42,19 +42,20 @@ final class ObjectCheck {
     private final Set<Difference> found = new LinkedHashSet<>();
 
     /** Decodes the saved state; replaced whenever a whole state is read. */
-    private ReadRehearsal state;
+    private ReadRehearsal stateRehearsal;
 
     // ---- For the pending calls; set by the declarations that precede them in the journal
 
-    private @Nullable ReadRehearsal arguments;
+    private @Nullable ReadRehearsal argumentRehearsal;
     private @Nullable CallDecoding decoding;
     private List<DeclaredMethod> methods = List.of();
     private List<EntryInvoker> invokers = List.of();
 
     ObjectCheck(DurableClass type) {
         this.type = type;
+        // A reference to another durable object resolves to a blank instance: one whose constructor has not run.
         this.types = type.types().with(Claimants::blank);
-        this.state = new ReadRehearsal(types, found::add);
+        this.stateRehearsal = new ReadRehearsal(types, found::add);
     }
 
     /**
@@ -68,13 +69,13 @@ final class ObjectCheck {
             long position = load(blank, source, store);
             LoggedObject logged = source.logged();
             if (logged != null && logged.last() > position) {
-                source.read(position, JournalRecord.reader(record -> match(record, logged)));
+                source.read(position, JournalRecord.reader(record -> readPending(record, logged)));
             }
         } catch (StateReadException rejected) {
-            requireLoadable(state);
+            requireLoadable(stateRehearsal);
             reject(rejected);
         }
-        state.reportClasses();
+        stateRehearsal.reportClasses();
         return found;
     }
 
@@ -82,9 +83,9 @@ final class ObjectCheck {
     private long load(Object blank, ObjectSource source, Store store) {
         RecoveryRule.Base base = source.base();
         source.read(base, this::decode);
-        // A whole state in the journal replaces all that was read before it, so the callback starts a new one.
+        // A whole state in the journal replaces all that was read before it, so the callback starts a new rehearsal.
         LoggedCheckpoints newer = new LoggedCheckpoints(
-                source.logged(), base, () -> state = new ReadRehearsal(types, found::add), this::decode);
+                source.logged(), base, () -> stateRehearsal = new ReadRehearsal(types, found::add), this::decode);
         newer.read(source, store);
         if (!source.isRecoverableFrom(base) || newer.gap() != 0) {
             throw new StoreException(
@@ -93,8 +94,8 @@ final class ObjectCheck {
                     null);
         }
         if (base.hasState() || newer.isAny()) {
-            state.fill(blank, newer.isAny() ? newer.root() : base.root());
-            Set<String> collapsed = state.loader().collapsed; // Collections whose distinct keys are now equal.
+            stateRehearsal.fill(blank, newer.isAny() ? newer.root() : base.root());
+            Set<String> collapsed = stateRehearsal.loader().collapsed; // Collections whose distinct keys are now equal.
             if (!collapsed.isEmpty()) {
                 report(
                         type.onDivergence() == OnDivergence.REFUSE ? Effect.REJECTED : Effect.UNREAD,
@@ -108,12 +109,12 @@ final class ObjectCheck {
         if (kind == EncodedRecords.CLUSTER_CALL) {
             report(Effect.UNCHECKED, "The calls that a cluster has logged after the state were not examined.");
         } else {
-            state.loader().record(kind, record);
+            stateRehearsal.loader().record(kind, record);
         }
     }
 
     /** Notes the methods that a declaration lists, or checks a pending call against the current class. */
-    private void match(JournalRecord record, LoggedObject logged) {
+    private void readPending(JournalRecord record, LoggedObject logged) {
         if (record instanceof JournalRecord.Declared declared && declared.object() == logged.number()) {
             noteDeclaration(declared);
         } else if (record instanceof JournalRecord.Call call
@@ -129,14 +130,14 @@ final class ObjectCheck {
                 .map(each -> EntryInvoker.of(each, type.methods()))
                 .toList();
         if (decoding == null || declared.declaration().isAnew()) {
-            arguments = new ReadRehearsal(types, found::add);
-            decoding = new CallDecoding(arguments.loader());
+            argumentRehearsal = new ReadRehearsal(types, found::add);
+            decoding = new CallDecoding(argumentRehearsal.loader());
         }
         decoding.classes(declared.classes());
     }
 
     private void checkCall(JournalRecord.Call call) {
-        if (decoding == null || arguments == null || call.method() >= invokers.size()) {
+        if (decoding == null || argumentRehearsal == null || call.method() >= invokers.size()) {
             throw new StateReadException("The journal has no declaration of the method at position " + call.position()
                     + ". Restore the damaged or missing files from a copy.");
         }
@@ -144,21 +145,21 @@ final class ObjectCheck {
         String subject = type.name() + '.' + methods.get(call.method()).name();
         ByteBuffer data = call.arguments();
         try {
-            // Arguments that are parts of the state are stored as their numbers.
-            Map<Integer, Long> numbers = call.hasReturned() ? Identities.read(data) : Map.of();
-            Map<Integer, Object> known = Identities.find(numbers, state::find, call.position(), invoker);
+            // Arguments that are parts of the state are stored as their numbers, except in the format of older stores.
+            Map<Integer, Long> partNumbers = call.hasReturned() ? Identities.read(data) : Map.of();
+            Map<Integer, Object> parts = Identities.find(partNumbers, stateRehearsal::find, call.position(), invoker);
             var unused = Replay.method(call.position(), invoker); // Throws if the method no longer exists.
             byte[] bytes = JournalRecord.bytes(data);
             // The arguments are decoded and converted only to see whether that fails.
             invoker.generic()
                     .convert(
-                            decoding.arguments(bytes, 0, bytes.length, invoker.stored(), invoker.today(), known),
-                            known.values());
-            arguments.reportClasses();
+                            decoding.arguments(bytes, 0, bytes.length, invoker.stored(), invoker.today(), parts),
+                            parts.values());
+            argumentRehearsal.reportClasses();
             found.add(
                     new Difference(Effect.UNCHECKED, subject, "Pending calls fit the method, but were not replayed."));
         } catch (ReplayException | StateReadException impossible) {
-            requireLoadable(arguments);
+            requireLoadable(argumentRehearsal);
             String reason = impossible instanceof ReplayException replay
                     ? replay.reason() + '.'
                     : "its arguments cannot be read: " + impossible.getMessage();

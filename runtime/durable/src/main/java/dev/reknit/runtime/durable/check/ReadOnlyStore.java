@@ -39,11 +39,14 @@ final class ReadOnlyStore implements AutoCloseable {
     private final StoreView view;
     private final StoreIndex index;
     private final Packs packs;
-    private final PackCursor ascending;
+    private final PackCursor ascendingCursor;
     private final DirectAccess.LogRanges log;
 
-    /** The names that are not visited, because their data is read under another name. */
-    private final Set<Identity> aliases = new HashSet<>();
+    /**
+     * The identities that are not visited, because their data is read under another name: the former names of renamed
+     * objects, and the new names to which {@link #source} has moved data.
+     */
+    private final Set<Identity> skippedNames = new HashSet<>();
 
     /** Indexes the files, which remain open. Throws {@link StoreCorruptException} if they are damaged. */
     ReadOnlyStore(Folder folder, @Nullable KeyProvider keys) {
@@ -53,12 +56,12 @@ final class ReadOnlyStore implements AutoCloseable {
         index.finder().lostBlocks().forEach(this::fail);
         index.missingCheckpoints().forEach(each -> fail(each.flaw()));
         packs = index.leases().current();
-        ascending = new PackCursor(packs.all());
+        ascendingCursor = new PackCursor(packs.all());
         log = view.directAccess().log();
         index.directory()
                 .all()
                 .keySet()
-                .forEach(each -> aliases.addAll(index.resolver().aliases(each)));
+                .forEach(each -> skippedNames.addAll(index.resolver().aliases(each)));
     }
 
     private static StoreView intact(Folder folder, @Nullable KeyProvider keys) {
@@ -88,7 +91,7 @@ final class ReadOnlyStore implements AutoCloseable {
     void forEach(Consumer<Identity> visitor) {
         List<Identity> page = index.after(new Identity("", null), PAGE, any -> true);
         while (!page.isEmpty()) {
-            page.stream().filter(each -> !aliases.contains(each)).forEach(visitor);
+            page.stream().filter(each -> !skippedNames.contains(each)).forEach(visitor);
             if (packs.position() > 0) {
                 // Reading a pack's entry adds its unmerged records to the index. Free that memory.
                 index.log().discardUpTo(packs.position(), any -> false);
@@ -113,12 +116,13 @@ final class ReadOnlyStore implements AutoCloseable {
         if (isRenamed && index.hasState(own)) {
             return null;
         }
-        // Assigns the data under the former names to the current name, so hasState may change.
+        // Move the data under the former names to the current name. If that name thereby gets a state, later pages
+        // would list it, so it is skipped there.
         List<String> unused = index.resolver().begin(own, formerNames);
         if (isRenamed && index.hasState(own)) {
-            aliases.add(own);
+            skippedNames.add(own);
         }
-        return index.source(own, packs, isRenamed ? packs::entry : ascending::find, Objects.requireNonNull(log));
+        return index.source(own, packs, isRenamed ? packs::entry : ascendingCursor::find, Objects.requireNonNull(log));
     }
 
     /** Ends the reading of the data that {@link #source} has returned. */

@@ -31,7 +31,9 @@ public final class RecoveryCheck {
     /** The name of the objects in which the workflow extension keeps its runs. */
     static final String RUNS = "reknit.runs";
 
+    /** Finds the durable classes that may recover a stored object. */
     private final Claimants claimants;
+
     private final CheckReport report;
 
     /**
@@ -73,7 +75,7 @@ public final class RecoveryCheck {
         read(folder, keys, any -> {});
     }
 
-    /** As {@link #check}, and passes on each instance that has received its state. It is not durable. */
+    /** As {@link #check}, and passes on each instance that has received its state. Such an instance is not durable. */
     public void read(Folder folder, @Nullable KeyProvider keys, Consumer<Object> to) {
         try (ReadOnlyStore store = new ReadOnlyStore(folder, keys)) {
             store.forEach(each -> checkObject(store, each, to));
@@ -83,15 +85,17 @@ public final class RecoveryCheck {
     /** Several classes may share a name, so the object counts as recoverable if one of them can recover it. */
     private void checkObject(ReadOnlyStore store, Identity stored, Consumer<Object> to) {
         List<DurableClass> named = claimants.named(stored.name());
-        Set<Difference> found = null;
-        String objection = null;
+        Set<Difference> found = null; // The result of the last class that would find the object, if any.
+        String objection = null; // Why the last class would not find it; reported only if no class would.
         for (DurableClass each : named) {
-            objection = claimants.objection(each, stored.key()); // Why this class would not find the object.
+            objection = claimants.objection(each, stored.key());
             if (objection == null) {
-                found = checkAs(store, stored, each, to);
-                if (found == null) {
+                Set<Difference> ofClass = checkAs(store, stored, each, to);
+                if (ofClass == null) {
                     return; // The object is checked under another name.
-                } else if (!isRejected(found)) {
+                }
+                found = ofClass;
+                if (!isRejected(found)) {
                     break;
                 }
             }

@@ -62,7 +62,7 @@ public final class RecoveryTrial {
     private final CheckReport report;
 
     /** The objects that the running factory has constructed, directly or through references. */
-    private final List<Observed> constructed = new ArrayList<>();
+    private final List<Observed> observed = new ArrayList<>();
 
     /** The differences of the recovered objects. */
     private final Map<Identity, Set<Difference>> results = new HashMap<>();
@@ -99,23 +99,24 @@ public final class RecoveryTrial {
             Map<Class<?>, Function<@Nullable Object, ?>> factories,
             String storeName,
             CheckReport report) {
-        this.claimants = new Claimants(classes, any -> null, storeName);
+        this.claimants = new Claimants(classes, unlistedName -> null, storeName);
         this.factories = factories;
         this.storeName = storeName;
         this.report = report;
     }
 
     /**
-     * Copies a store into an empty folder, and adds its objects to the report. The current environment must be one of its
-     * own, whose stores are redirected. The caller closes those.
+     * Copies a store into an empty folder, and adds its objects to the report. The current environment must serve only
+     * this trial, and must redirect all stores. The caller closes those stores.
      */
     public void run(Folder original, Path copy, @Nullable KeyProvider keys) throws IOException {
         List<Identity> objects = copyAndList(original, copy, keys);
         Environment environment = Environment.current();
         UnsavedFields.silence(environment);
         Store store = openAsStandby(copy, keys, environment);
-        // A constructor may start the workflow engine, which would resume the runs. So reset them in the copy.
-        CheckpointDirectory.giveUp(
+        // A constructor may start the workflow engine, which would resume the workflow runs. So make them start empty
+        // in the copy.
+        CheckpointDirectory.appendResets(
                 store,
                 objects.stream()
                         .filter(each -> each.name().equals(RecoveryCheck.RUNS))
@@ -160,16 +161,16 @@ public final class RecoveryTrial {
             }
         });
         Durables.of(environment).observe(durable -> {
-            Observed observed = new Observed(durable);
-            durable.context().extend(observed);
-            constructed.add(observed);
+            Observed added = new Observed(durable);
+            durable.context().extend(added);
+            observed.add(added);
         });
     }
 
     /** Recovers an object, and returns its differences. Of several classes with its name, one has to succeed. */
     private Set<Difference> recover(Identity stored) {
         Set<Difference> found = null;
-        String objection = null;
+        String objection = null; // Why the last class would not find the object.
         for (DurableClass each : claimants.named(stored.name())) {
             objection = claimants.objection(each, stored.key());
             if (objection == null && (found == null || RecoveryCheck.isRejected(found))) {
@@ -221,8 +222,8 @@ public final class RecoveryTrial {
     }
 
     private void examineConstructed() {
-        for (int i = 0; i < constructed.size(); i++) {
-            Observed each = constructed.get(i);
+        for (int i = 0; i < observed.size(); i++) {
+            Observed each = observed.get(i);
             DurableClass type = each.durable.type();
             // Needed for Recover.MANUAL. It may construct further objects, which this loop then visits too.
             each.durable.recover(Objects.requireNonNull(each.self));
@@ -239,7 +240,7 @@ public final class RecoveryTrial {
 
     /** Frees the identities that the application has claimed, since the next factory may construct the same objects. */
     private void release() {
-        for (Observed each : constructed) {
+        for (Observed each : observed) {
             each.state = null;
             each.self = null;
             // Objects that the runtime has constructed can stay. A provisional one was constructed to resolve a
@@ -251,6 +252,6 @@ public final class RecoveryTrial {
                 each.durable.store().claims().leave(each.durable);
             }
         }
-        constructed.clear();
+        observed.clear();
     }
 }

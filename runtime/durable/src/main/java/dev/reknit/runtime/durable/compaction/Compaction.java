@@ -67,8 +67,11 @@ final class Compaction {
     /** The objects that need a new entry or a tombstone. */
     private final NavigableSet<Identity> changed = new TreeSet<>(Identity.ORDER);
 
-    /** The objects that are not passive, by their ids in the journal, since later records may refer to them. */
-    private final Map<Long, Identity> names = new HashMap<>();
+    /**
+     * The objects that are not passive, by their ids in the journal. The pack records these ids, since later records
+     * may use them after the declarations are pruned.
+     */
+    private final Map<Long, Identity> activeIdentities = new HashMap<>();
 
     /** The checkpoint directory, which lists each object's files and former names, as it was when this run began. */
     private final Map<Identity, CheckpointDirectory.Entry> directoryEntries;
@@ -102,11 +105,11 @@ final class Compaction {
         int wanted = mergesAll ? oldPacks.all().size() : packsToMerge();
         int earlierTasks = cleanup.size(); // A failed attempt must drop the tasks that it has added.
         while (true) {
-            int merged = Math.min(wanted, intactPacks());
+            int mergeCount = Math.min(wanted, intactPacks());
             try {
-                return writeMerging(merged);
+                return writeMerging(mergeCount);
             } catch (StoreCorruptException damaged) {
-                if (intactPacks() >= merged) {
+                if (intactPacks() >= mergeCount) {
                     throw damaged;
                 }
                 // The attempt has found another damaged pack. Try again with only the packs that are newer.
@@ -117,7 +120,7 @@ final class Compaction {
 
     /**
      * Counts the packs that are newer than the newest pack with a damaged block. The damaged pack is left unchanged, so
-     * that it can be repaired.
+     * that it can be repaired. A placeholder, which an earlier release wrote for lost blocks, counts as damaged.
      */
     private int intactPacks() {
         return (int) oldPacks.all().stream()
@@ -125,11 +128,11 @@ final class Compaction {
                 .count();
     }
 
-    /** Writes the new pack in place of the newest {@code merged} packs, and returns the resulting packs. */
-    private Packs writeMerging(int merged) {
-        List<Pack> bases = oldPacks.all().subList(merged, oldPacks.all().size());
+    /** Writes the new pack in place of the newest {@code mergeCount} packs, and returns the resulting packs. */
+    private Packs writeMerging(int mergeCount) {
+        List<Pack> bases = oldPacks.all().subList(mergeCount, oldPacks.all().size());
         Snapshot written = store.storage().writeSnapshot(position, output -> {
-            writeEntries(oldPacks.all().subList(0, merged), bases, output);
+            writeEntries(oldPacks.all().subList(0, mergeCount), bases, output);
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
             // Announcing the old packs again appends a record and waits for its fsync.
             long unused = oldPacks.announce(store.storage());
@@ -139,7 +142,11 @@ final class Compaction {
         try {
             // Keep a second copy of the tombstones, so that a damaged block does not bring removed objects back.
             return TombstoneCopy.add(
-                    store.storage(), access, new Packs(List.copyOf(all), position), oldPacks.tombstones(), names);
+                    store.storage(),
+                    access,
+                    new Packs(List.copyOf(all), position),
+                    oldPacks.tombstones(),
+                    activeIdentities);
         } catch (RuntimeException | Error failure) {
             index.discard(written);
             throw failure;
@@ -152,7 +159,7 @@ final class Compaction {
 
     // ---- collecting the changed objects
 
-    /** Fills {@link #changed}, {@link #names}, {@link #formerNames} and {@link #toAbsorb}. */
+    /** Fills {@link #changed}, {@link #activeIdentities}, {@link #formerNames} and {@link #toAbsorb}. */
     private void findChanged(int maxFileOwners) {
         for (LoggedObject each : index.log().all()) {
             LogIndex.Named named = each.named();
@@ -161,8 +168,10 @@ final class Compaction {
                 if (each.lastUpTo(position) > oldPacks.position()) {
                     changed.add(identity);
                 }
+                // An id is the position of the creation. A later creation stays in the journal, and names the object
+                // itself.
                 if (each.number() <= position && !isPassive(identity, each)) {
-                    names.put(each.number(), identity);
+                    activeIdentities.put(each.number(), identity);
                 }
             }
         }
@@ -178,8 +187,8 @@ final class Compaction {
         }
     }
 
-    /** Moves the entry of a renamed object to its new name. */
-    private void findRenamed(Identity identity, CheckpointDirectory.Entry entry) {
+    /** Marks a renamed object and its former names as changed, so that its pack entry moves to the new name. */
+    private void findRenamed(Identity identity, CheckpointDirectory.Entry directoryEntry) {
         List<Identity> aliases = index.resolver().aliases(identity);
         for (Identity each : aliases) {
             if (index.packedIfIntact(each) != null || changed.contains(each)) {
@@ -188,13 +197,13 @@ final class Compaction {
                 changed.add(identity);
             }
         }
-        names.replace(entry.number(), identity);
+        activeIdentities.replace(directoryEntry.number(), identity);
         // A directory entry that only records the rename is obsolete once a pack has the new name.
-        if (entry.checkpoints().isEmpty()
+        if (directoryEntry.checkpoints().isEmpty()
                 && index.source(identity, oldPacks).files().isEmpty()) {
             cleanup.add(() -> {
                 if (index.packedIfIntact(identity) != null) {
-                    index.directory().packed(identity, entry);
+                    index.directory().dropSuperseded(identity, directoryEntry);
                     index.resolver().forget(identity);
                 }
             });
@@ -203,17 +212,18 @@ final class Compaction {
 
     /**
      * Returns whether an object is keyed and not loaded, and has only small files. Its newest file must be the one that
-     * the directory lists as newest, so none is absorbed while a later one is missing.
+     * the directory lists as newest, so none is absorbed while a later one is missing. It must not be at position 0,
+     * where only earlier releases wrote files.
      */
     private boolean mayAbsorb(Identity identity) {
         List<StoredCheckpoint> files = index.files().of(identity);
-        CheckpointDirectory.Entry entry = directoryEntries.get(identity);
+        CheckpointDirectory.Entry directoryEntry = directoryEntries.get(identity);
         return identity.key() != null
                 && !store.isLive(identity)
                 && !files.isEmpty()
                 && files.get(0).position() > 0
-                && entry != null
-                && entry.newest() == files.get(0).number()
+                && directoryEntry != null
+                && directoryEntry.newest() == files.get(0).number()
                 && files.stream().allMatch(each -> each.snapshot().bytes() < LogVolume.PACKED_BYTES);
     }
 
@@ -229,21 +239,21 @@ final class Compaction {
 
     /** Counts the newest packs, up to the oldest that is relatively small, has a damaged index, or an outdated key. */
     private int packsToMerge() {
-        int merged = 0;
-        long count = changed.size();
-        long bytes = 0;
+        int mergeCount = 0;
+        long newerEntries = changed.size();
+        long newerBytes = 0;
         for (int i = 0; i < oldPacks.all().size(); i++) {
             Pack each = oldPacks.all().get(i);
-            if (each.entries() <= SIZE_RATIO * count
-                    || each.snapshot().bytes() <= SIZE_RATIO * bytes
+            if (each.entries() <= SIZE_RATIO * newerEntries
+                    || each.snapshot().bytes() <= SIZE_RATIO * newerBytes
                     || each.indexDamage() != null
                     || !access.hasCurrentKey(each.snapshot())) {
-                merged = i + 1;
+                mergeCount = i + 1;
             }
-            count += each.entries();
-            bytes += each.snapshot().bytes();
+            newerEntries += each.entries();
+            newerBytes += each.snapshot().bytes();
         }
-        return merged;
+        return mergeCount;
     }
 
     private void writeEntries(List<Pack> merged, List<Pack> bases, SnapshotOutput output) {
@@ -272,29 +282,31 @@ final class Compaction {
             writer.add(next);
             next = mergedCursor.next();
         }
-        writer.finish(names);
+        writer.finish(activeIdentities);
     }
 
-    /** Returns the new entry of a changed object. {@code merged} is its entry in the merged packs, if it has one. */
+    /** Returns the new entry of a changed object. {@code mergedEntry} is its entry in the merged packs, if any. */
     private PackEntry replacement(
-            Identity identity, @Nullable PackEntry merged, PackCursor baseCursor, DirectAccess.LogRanges log) {
+            Identity identity, @Nullable PackEntry mergedEntry, PackCursor baseCursor, DirectAccess.LogRanges log) {
         if (formerNames.contains(identity)) {
             return PackEntry.tombstone(identity);
         }
-        ObjectSource source = index.source(identity, oldPacks, any -> previousEntry(identity, merged, baseCursor), log);
+        ObjectSource source =
+                index.source(identity, oldPacks, any -> previousEntry(identity, mergedEntry, baseCursor), log);
         return newEntry(identity, source);
     }
 
     /** Returns the entry that the new one builds on, from the merged packs or else the older ones; null for none. */
-    private @Nullable PackEntry previousEntry(Identity identity, @Nullable PackEntry merged, PackCursor baseCursor) {
-        if (merged != null && !merged.isContinuation()) {
-            return merged;
+    private @Nullable PackEntry previousEntry(
+            Identity identity, @Nullable PackEntry mergedEntry, PackCursor baseCursor) {
+        if (mergedEntry != null && !mergedEntry.isContinuation()) {
+            return mergedEntry;
         }
         try {
             PackEntry found = baseCursor.find(identity);
-            return merged == null ? found : merged.over(found);
+            return mergedEntry == null ? found : mergedEntry.over(found);
         } catch (StoreCorruptException damaged) {
-            return substituteForUnreadable(identity, merged);
+            return substituteForUnreadable(identity, mergedEntry);
         }
     }
 
@@ -333,15 +345,15 @@ final class Compaction {
         PackedObject packed = new ObjectCompaction(identity, source, position, isPassive(identity, logged))
                 .fromIntactFiles()
                 .run(LogVolume.PACKED_BYTES, absorbs);
-        CheckpointDirectory.Entry entry = directoryEntries.get(identity);
+        CheckpointDirectory.Entry directoryEntry = directoryEntries.get(identity);
         long superseded = packed.file();
         // The files can go if the entry's image replaces even the newest of them. They stay if the directory has
         // changed by the time of the cleanup, as it does when the object writes another checkpoint.
-        if (absorbs && entry != null && packed.image() != null && superseded >= entry.newest()) {
+        if (absorbs && directoryEntry != null && packed.image() != null && superseded >= directoryEntry.newest()) {
             cleanup.add(() -> {
-                if (entry.equals(index.directory().find(identity))) {
+                if (directoryEntry.equals(index.directory().find(identity))) {
                     index.discard(index.files().take(identity, each -> each.number() <= superseded));
-                    index.directory().packed(identity, entry);
+                    index.directory().dropSuperseded(identity, directoryEntry);
                 }
             });
         }

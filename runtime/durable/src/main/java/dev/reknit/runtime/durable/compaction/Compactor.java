@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In this class, the <i>log</i> is the journal. A <i>removed</i> object has a tombstone, but its bytes stay until a
  * compaction. A <i>deleted</i> object must be erased from the packs at once. The store's {@code contents()} say where
- * each object is; its {@code index()} covers only the journal, and its {@code checkpointIndex()} only the files.
+ * each object is. They consist of the current packs ({@code leases().current()}), the journal's index ({@code log()},
+ * which the store also offers as {@code index()}), and that of the files ({@code checkpointIndex()}).
  */
 public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
@@ -83,7 +84,10 @@ public final class Compactor implements StoreExtension {
     /** The growth of the journal's index, in objects, that triggers a compaction: about a tenth of the heap. */
     private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CHANGED_OBJECT;
 
-    /** Only backups and shipping need the journal before this position. */
+    /**
+     * The position from which recovery needs the journal. Checkpoints and packs advance it. Earlier records may stay
+     * for backups and shipping, and do not count towards the size of the journal.
+     */
     private volatile long neededFrom;
 
     /**
@@ -123,7 +127,7 @@ public final class Compactor implements StoreExtension {
             }
         }
         removedBytes.countTombstones();
-        removed(); // Requests a compaction if the tombstones call for one.
+        requestIfManyBytesAreRemoved();
         requestIfJournalIsLarge();
         requestIfIndexIsLarge();
     }
@@ -151,8 +155,8 @@ public final class Compactor implements StoreExtension {
     }
 
     /**
-     * Starts a compaction if the journal exceeds the configured limit. Without one, it must exceed both the default and
-     * the size of all checkpoint files.
+     * Starts a compaction if the journal exceeds the configured limit. If none is configured, the journal must exceed
+     * both the default and the size of all checkpoint files.
      */
     private void requestIfJournalIsLarge() {
         long bytes = Objects.requireNonNull(access).logBytesFrom(neededFrom);
@@ -171,9 +175,13 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Starts a compaction if removed objects occupy too much disk space. */
+    /** Called after a removal, whose bytes {@link #removing} has counted. */
     @Override
     public void removed() {
+        requestIfManyBytesAreRemoved();
+    }
+
+    private void requestIfManyBytesAreRemoved() {
         if (isEnabled()
                 && hasTooManyRemovedBytes()
                 && !store.isClosed()
@@ -194,8 +202,9 @@ public final class Compactor implements StoreExtension {
     }
 
     /**
-     * Compacts before checkpoint files are removed, if records between the packs and the journal were pruned. Without
-     * those files or a new pack, these records would look lost.
+     * Called before the checkpoint files of an object are deleted. If the journal was pruned beyond the packs, only
+     * such files account for the records in between. So this method compacts first; otherwise those records would look
+     * lost.
      */
     @Override
     public void removingFiles() {
@@ -216,6 +225,10 @@ public final class Compactor implements StoreExtension {
         return store.index().size() - lastIndexSize;
     }
 
+    /**
+     * Returns whether the objects with checkpoint files have doubled since the last attempt, beyond the tolerated
+     * number.
+     */
     private boolean hasManyFileOwners() {
         return store.checkpointIndex().objects() > 2 * lastFileOwners + Compaction.MAX_FILE_OWNERS;
     }
@@ -259,7 +272,7 @@ public final class Compactor implements StoreExtension {
                     }
                     // Check again, because an object that was removed during this compaction could not start another
                     // compaction.
-                    removed();
+                    requestIfManyBytesAreRemoved();
                 });
             } catch (Error notRequested) {
                 running.set(null);
@@ -385,6 +398,7 @@ public final class Compactor implements StoreExtension {
     public void erase(Set<Identity> identities) {
         cleanUp();
         Packs before = store.contents().leases().current();
+        // The packs also record which identity each id in the journal stands for. Those entries are erased too.
         Map<Long, Identity> names = new HashMap<>(before.names(store.storage()));
         if (hasTraceOf(before, identities)) {
             names.values().removeAll(identities);
@@ -420,13 +434,13 @@ public final class Compactor implements StoreExtension {
 
     /** Makes the packs current for new readers, and deletes those that they replace. */
     private void install(Packs packs) {
-        StoreIndex index = store.contents();
+        StoreIndex contents = store.contents();
         store.context().reportDamagedPacks();
-        List<Snapshot> merged = new ArrayList<>(index.leases().current().snapshots());
-        merged.removeAll(packs.snapshots());
-        index.leases().install(packs);
+        List<Snapshot> replaced = new ArrayList<>(contents.leases().current().snapshots());
+        replaced.removeAll(packs.snapshots());
+        contents.leases().install(packs);
         neededFrom = packs.position() + 1;
-        pendingCleanup.add(() -> merged.forEach(index::discard));
+        pendingCleanup.add(() -> replaced.forEach(contents::discard));
         cleanUp();
     }
 
@@ -435,11 +449,11 @@ public final class Compactor implements StoreExtension {
         if (pendingCleanup.isEmpty()) {
             return;
         }
-        StoreIndex index = store.contents();
-        Packs packs = index.leases().current();
+        StoreIndex contents = store.contents();
+        Packs packs = contents.leases().current();
         // Record the newest pack in the journal, so that a later reader notices if it is missing.
         long unused = packs.announce(store.storage());
-        if (!index.leases().awaitOutdatedReaders(TIMEOUT)) {
+        if (!contents.leases().awaitOutdatedReaders(TIMEOUT)) {
             throw new StoreException(
                     "The old packs of store " + store
                             + " cannot be deleted yet: an object has been recovering for over " + TIMEOUT.toSeconds()
@@ -447,7 +461,7 @@ public final class Compactor implements StoreExtension {
                     null);
         }
         pendingCleanup.forEach(Runnable::run);
-        index.log().discardUpTo(packs.position(), named -> store.isLive(Identity.of(named)));
+        contents.log().discardUpTo(packs.position(), named -> store.isLive(Identity.of(named)));
         store.prunePacked(packs.position() + 1);
         pendingCleanup.clear();
     }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Opening a store: {@link #read} for each record, then {@link #complete}.
  *   <li>After a checkpoint: {@code enter}.
- *   <li>Removing an object: {@link #giveUp(Store, Map, boolean)}. A <i>deletion</i> also erases the object's bytes, and
- *       is {@link #unfinished()} until {@link #finished}.
+ *   <li>Removing an object: {@link #giveUp}. A <i>deletion</i> also erases the object's bytes, and is {@link
+ *       #unfinished()} until {@link #finished}.
  *   <li>Before pruning: {@link #carriedBefore} or, in a store with packs, {@link #carryPast}.
  * </ul>
  */
@@ -49,7 +49,7 @@ public final class CheckpointDirectory {
 
     private static final int MAX_RECORD_BYTES = 64 << 10;
 
-    private final LogIndex index;
+    private final LogIndex logIndex;
 
     @GuardedBy("this")
     private final Map<Identity, Entry> entries = new LinkedHashMap<>();
@@ -65,10 +65,10 @@ public final class CheckpointDirectory {
     /**
      * The entry of an object.
      *
-     * @param number the object's number in the journal when it was first entered; 0 if it was not declared there, in
-     *     which case the journal alone can never recover it
+     * @param number the object's id in the journal when it was first entered; 0 if it was not declared there, in which
+     *     case the journal alone can never recover it
      * @param formerNames its former names
-     * @param checkpoints the numbers of the checkpoints on which no other builds, newest last. Empty in stores of
+     * @param checkpoints the numbers of the checkpoint files on which no other builds, newest last. Empty in stores of
      *     earlier versions, which entered an object before its first checkpoint
      */
     public record Entry(long number, List<String> formerNames, List<Long> checkpoints) {
@@ -85,13 +85,13 @@ public final class CheckpointDirectory {
     /**
      * An object that is being deleted permanently.
      *
-     * @param numbers its numbers in the journal
+     * @param numbers its ids in the journal
      * @param position the position of its tombstone
      */
     public record Deleted(Identity identity, List<Long> numbers, long position) {}
 
-    public CheckpointDirectory(LogIndex index) {
-        this.index = index;
+    public CheckpointDirectory(LogIndex logIndex) {
+        this.logIndex = logIndex;
     }
 
     // ---- opening a store
@@ -111,7 +111,7 @@ public final class CheckpointDirectory {
             }
             entries.remove(identity); // An item without an entry is a tombstone.
             List<Long> numbers = Objects.requireNonNullElse(each.numbers(), List.of());
-            index.forget(identity.name(), identity.key(), numbers, record.position());
+            logIndex.forget(identity.name(), identity.key(), numbers, record.position());
             if (each.isErasure()) {
                 unfinished.add(new Deleted(identity, numbers, record.position()));
             }
@@ -133,8 +133,8 @@ public final class CheckpointDirectory {
                     : known.newest() < newestFirst.get(0).number();
             if (isUnlisted) {
                 StoredCheckpoint oldest = newestFirst.get(newestFirst.size() - 1);
-                long number = oldest.header().number();
-                unlisted.put(owner, updatedEntry(known, number, newestFirst));
+                long objectNumber = oldest.header().number();
+                unlisted.put(owner, updatedEntry(known, objectNumber, newestFirst));
             }
         }
         if (!unlisted.isEmpty()) {
@@ -143,6 +143,7 @@ public final class CheckpointDirectory {
         }
     }
 
+    /** Returns whether an entry with the same key lists the name of an identity among its former names. */
     @GuardedBy("this")
     private boolean isFormerName(Identity identity) {
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
@@ -169,12 +170,13 @@ public final class CheckpointDirectory {
     /**
      * Records the checkpoints of an object.
      *
-     * @param number the object's number, used if it has no entry yet
+     * @param objectNumber the object's id in the journal, used if it has no entry yet
      * @param newestFirst its checkpoints
      * @return the position of the entry, which may not be durable yet
      */
-    public synchronized long enter(Store store, Identity identity, long number, List<StoredCheckpoint> newestFirst) {
-        return enter(store, identity, updatedEntry(entries.get(identity), number, newestFirst));
+    public synchronized long enter(
+            Store store, Identity identity, long objectNumber, List<StoredCheckpoint> newestFirst) {
+        return enter(store, identity, updatedEntry(entries.get(identity), objectNumber, newestFirst));
     }
 
     /** Appends the directory entry of an object to the journal, and returns the position of the record. */
@@ -195,15 +197,15 @@ public final class CheckpointDirectory {
         if (!entry.hasSameNumberAndNames(replaced)) {
             for (String each : entry.formerNames()) {
                 entries.remove(identity.named(each));
-                index.renamed(each, identity.name(), identity.key(), entry.number());
+                logIndex.renamed(each, identity.name(), identity.key(), entry.number());
             }
         }
     }
 
     /** Returns an entry for the given files, with the number and former names of the previous entry, if any. */
-    private static Entry updatedEntry(@Nullable Entry before, long number, List<StoredCheckpoint> newestFirst) {
+    private static Entry updatedEntry(@Nullable Entry before, long objectNumber, List<StoredCheckpoint> newestFirst) {
         return new Entry(
-                before == null ? number : before.number(),
+                before == null ? objectNumber : before.number(),
                 before == null ? List.of() : before.formerNames(),
                 chainTips(newestFirst));
     }
@@ -224,7 +226,7 @@ public final class CheckpointDirectory {
     }
 
     /** Drops an entry that a pack has made obsolete, unless it has been replaced meanwhile. */
-    public synchronized void packed(Identity identity, Entry entry) {
+    public synchronized void dropSuperseded(Identity identity, Entry entry) {
         entries.remove(identity, entry);
     }
 
@@ -245,7 +247,7 @@ public final class CheckpointDirectory {
                 Durability.ASYNC);
         objects.forEach((identity, numbers) -> {
             entries.remove(identity);
-            index.forget(identity.name(), identity.key(), numbers, position);
+            logIndex.forget(identity.name(), identity.key(), numbers, position);
             if (erases) {
                 unfinished.add(new Deleted(identity, List.copyOf(numbers), position));
             }
@@ -254,11 +256,11 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * Appends a durable record for each lost object, so that it starts empty when it is next constructed. Unlike the
-     * other {@code giveUp}, this changes nothing in memory: it takes effect when the journal is next read.
+     * Appends a durable tombstone for each object, so that it starts empty when it is next constructed. Unlike {@link
+     * #giveUp}, this changes nothing in memory: it takes effect when the journal is next read.
      */
-    public static void giveUp(Store store, List<Identity> lost) {
-        for (Identity each : lost) {
+    public static void appendResets(Store store, List<Identity> objects) {
+        for (Identity each : objects) {
             long unused = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
         }
     }
@@ -305,7 +307,7 @@ public final class CheckpointDirectory {
     private static long appendDurably(Store store, Map<Identity, Entry> entries) {
         int maxBytes = Math.min(MAX_RECORD_BYTES, store.maxRecordBytes());
         ByteBuffer record = ByteBuffer.allocate(maxBytes);
-        long first = 0;
+        long first = 0; // No record has been appended yet.
         long last = 0;
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
             byte[] next = DirectoryItem.encodeEntry(each.getKey(), each.getValue());

@@ -12,7 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One item of a {@linkplain JournalRecord.Directory directory record}: the checkpoint files of an object, or its
- * tombstone, which ends its stored state. This class alone knows their encoding.
+ * tombstone, which ends its stored state. This class alone knows their encoding. There are four kinds:
+ *
+ * <ul>
+ *   <li>An <i>entry</i> lists the files and former names. The other kinds are tombstones.
+ *   <li>A <i>removal</i> has {@code numbers} and {@code millis}.
+ *   <li>An <i>erasure</i> has {@code numbers}, and {@code isErasure} is true.
+ *   <li>A <i>reset</i> has neither. It lets the object start afresh, as in a restore.
+ * </ul>
  *
  * @param entry null for a tombstone
  * @param numbers the ids that the object of a tombstone had in the journal; null if the item lists none
@@ -57,16 +64,14 @@ public record DirectoryItem(
         return rest.hasRemaining() ? rest.flip() : null;
     }
 
-    /**
-     * Returns whether the object was removed or erased. Other tombstones let the object start afresh, as in a restore.
-     */
+    /** Returns whether this item is a removal or an erasure. */
     public boolean isRemoval() {
         return numbers != null;
     }
 
     /**
      * Returns whether the item refers to checkpoint files, unlike a tombstone or an entry that only records former
-     * names. Entries of earlier versions imply files without listing them.
+     * names. An entry with neither files nor former names is of an earlier version, which implied the files.
      */
     public boolean listsFiles() {
         return entry != null

@@ -32,24 +32,24 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class FormerNameResolver {
-    private final StoreIndex contents;
+    private final StoreIndex storeIndex;
     private final CheckpointIndex checkpointIndex;
     private final LogIndex logIndex;
     private final CheckpointDirectory directory;
 
     /** Maps each object of this process to the former names under which its data was found. */
     @GuardedBy("this")
-    private final Map<Identity, List<String>> linkedNames = new HashMap<>();
+    private final Map<Identity, List<String>> formerNamesByObject = new HashMap<>();
 
-    /** The inverse of {@link #linkedNames}. */
+    /** The inverse of {@link #formerNamesByObject}. */
     @GuardedBy("this")
     private final Map<Identity, Identity> successors = new HashMap<>();
 
-    FormerNameResolver(StoreIndex contents) {
-        this.contents = contents;
-        this.checkpointIndex = contents.files();
-        this.logIndex = contents.log();
-        this.directory = contents.directory();
+    FormerNameResolver(StoreIndex storeIndex) {
+        this.storeIndex = storeIndex;
+        this.checkpointIndex = storeIndex.files();
+        this.logIndex = storeIndex.log();
+        this.directory = storeIndex.directory();
     }
 
     /**
@@ -59,7 +59,7 @@ public final class FormerNameResolver {
      * @throws StateRecoveryException if there are two states and neither continues the other; nothing is changed
      */
     public synchronized List<String> begin(Identity identity, List<String> formerNames) {
-        List<String> known = linkedNames.get(identity);
+        List<String> known = formerNamesByObject.get(identity);
         if (known != null) {
             return known;
         }
@@ -67,20 +67,20 @@ public final class FormerNameResolver {
             return List.of();
         }
         List<Identity> found = new ArrayList<>();
-        for (String each : names(identity, formerNames)) {
-            if (contents.has(identity.named(each))) {
+        for (String each : currentAndFormerNames(identity, formerNames)) {
+            if (storeIndex.has(identity.named(each))) {
                 found.add(identity.named(each));
             }
         }
         List<String> linked = found.isEmpty() ? List.of() : transferTo(identity, latestOf(identity, found), found);
         if (!linked.isEmpty()) {
-            linkedNames.put(identity, linked);
+            formerNamesByObject.put(identity, linked);
             linked.forEach(each -> successors.put(identity.named(each), identity));
         }
         return linked;
     }
 
-    private static Set<String> names(Identity identity, List<String> formerNames) {
+    private static Set<String> currentAndFormerNames(Identity identity, List<String> formerNames) {
         Set<String> names = new LinkedHashSet<>();
         names.add(identity.name());
         names.addAll(formerNames);
@@ -124,25 +124,25 @@ public final class FormerNameResolver {
      */
     private boolean descendsFrom(Identity descendant, Identity other) {
         CheckpointDirectory.Entry entry = directory.find(descendant);
-        long number = journalId(other);
+        long id = journalId(other);
         return entry != null
                 && entry.formerNames().contains(other.name())
                 && directory.find(other) == null
-                && (number == 0 || number == journalId(descendant));
+                && (id == 0 || id == journalId(descendant));
     }
 
     /** Returns an object's id from the first that has it: checkpoint, journal, pack or directory; otherwise 0. */
     private long journalId(Identity identity) {
         List<StoredCheckpoint> newestFirst = checkpointIndex.of(identity);
-        long number = newestFirst.isEmpty() ? 0 : newestFirst.get(0).header().number();
+        long id = newestFirst.isEmpty() ? 0 : newestFirst.get(0).header().number();
         CheckpointDirectory.Entry entry = directory.find(identity);
-        if (number == 0) {
-            number = logIndex.numberOf(identity.name(), identity.key());
+        if (id == 0) {
+            id = logIndex.numberOf(identity.name(), identity.key());
         }
-        if (number != 0) {
-            return number;
+        if (id != 0) {
+            return id;
         }
-        PackedObject packed = contents.packed(identity);
+        PackedObject packed = storeIndex.packed(identity);
         if (packed != null) {
             return packed.number();
         }
@@ -156,12 +156,12 @@ public final class FormerNameResolver {
         if (entry != null) {
             names.addAll(entry.formerNames());
         }
-        long number = journalId(latest);
+        long id = journalId(latest);
         for (Identity each : found) {
             if (!each.equals(identity)) {
                 names.add(each.name());
                 checkpointIndex.pass(each, identity);
-                logIndex.pass(each.name(), identity.name(), identity.key(), number);
+                logIndex.pass(each.name(), identity.name(), identity.key(), id);
             }
         }
         names.remove(identity.name());
@@ -171,7 +171,7 @@ public final class FormerNameResolver {
     /** Returns the directory entry of an object, under its own name or a former one. */
     public synchronized CheckpointDirectory.@Nullable Entry entry(Identity identity) {
         CheckpointDirectory.Entry entry = directory.find(identity);
-        for (String each : linkedNames.getOrDefault(identity, List.of())) {
+        for (String each : formerNamesByObject.getOrDefault(identity, List.of())) {
             if (entry == null) {
                 entry = directory.find(identity.named(each));
             }
@@ -184,11 +184,14 @@ public final class FormerNameResolver {
         return successors.get(former);
     }
 
-    /** Returns the other identities under which the store may have data of an object. */
+    /**
+     * Returns the other identities under which the store may have data of an object: its former ones, and a successor
+     * that only this process knows so far.
+     */
     public synchronized List<Identity> aliases(Identity identity) {
         CheckpointDirectory.Entry entry = directory.find(identity);
         List<Identity> aliases = new ArrayList<>(0);
-        List<String> names = linkedNames.get(identity);
+        List<String> names = formerNamesByObject.get(identity);
         if (names != null) {
             names.forEach(each -> aliases.add(identity.named(each)));
         } else if (entry != null) {
@@ -197,24 +200,33 @@ public final class FormerNameResolver {
                     .filter(each -> descendsFrom(identity, each))
                     .forEach(aliases::add);
         }
-        Identity successor = successors.get(identity);
-        if (successor != null && directory.find(successor) == null) {
-            aliases.add(successor); // Only this process knows of the new name so far.
+        Identity successor = unrecordedSuccessor(identity);
+        if (successor != null) {
+            aliases.add(successor);
         }
         return aliases;
     }
 
     /** Returns the records that the log declares under an identity; null if there are none. */
     synchronized @Nullable LoggedObject logged(Identity identity) {
-        Identity successor = successors.get(identity);
-        // Until the directory records the rename, the index has the records under the successor.
-        Identity now = successor != null && directory.find(successor) == null ? successor : identity;
+        Identity successor = unrecordedSuccessor(identity);
+        Identity now = successor != null ? successor : identity;
         return logIndex.find(logIndex.numberOf(now.name(), now.key()));
+    }
+
+    /**
+     * Returns the successor of an identity between steps 1 and 2 of the class comment, and otherwise null. The indexes
+     * then have the data under the successor, but the directory still has the former name.
+     */
+    @GuardedBy("this")
+    private @Nullable Identity unrecordedSuccessor(Identity former) {
+        Identity successor = successors.get(former);
+        return successor != null && directory.find(successor) == null ? successor : null;
     }
 
     /** Forgets the former names of an object, because nothing is left under them. */
     public synchronized void forget(Identity identity) {
-        Objects.requireNonNullElse(linkedNames.remove(identity), List.<String>of())
+        Objects.requireNonNullElse(formerNamesByObject.remove(identity), List.<String>of())
                 .forEach(each -> successors.remove(identity.named(each)));
     }
 }

@@ -20,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  * the state at 17 is missing, and the record is skipped. Such a <i>gap</i> means that a commit is lost, unless a whole
  * state follows.
  *
- * <p>Journal positions and part numbers start at 1, so 0 means "none": a record with the base 0 builds on nothing, and
- * is a whole state. The one exception is {@link #basePrecedesJournal}.
+ * <p>The three {@code read} methods call each other in the order in which they appear. A redo record, or the last
+ * record of a logged checkpoint, yields a {@link LoggedState}. {@link #take} lets {@link #advance} decide about it, and
+ * passes its encoded <i>chunks</i> on.
+ *
+ * <p>Journal positions and the numbers of a state's parts start at 1, so 0 means "none": a record with the base 0
+ * builds on nothing, and is a whole state. The one exception is {@link #basePrecedesJournal}.
  */
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
@@ -36,7 +40,7 @@ public final class LoggedCheckpoints implements RecordReader {
     /** Joins the journal records of a logged checkpoint. */
     private final LoggedState.Parts partAssembler = new LoggedState.Parts();
 
-    private final EncodedRecords.Taker state;
+    private final EncodedRecords.Taker receiver;
 
     /** The position of the last record whose effect is in the state. */
     private long position;
@@ -70,15 +74,15 @@ public final class LoggedCheckpoints implements RecordReader {
      * @param logged the index of the object's records; null if there are none
      * @param base the state so far
      * @param restart discards that state, because a whole one follows
-     * @param state receives the encoded changes
+     * @param receiver gets the encoded changes
      */
     public LoggedCheckpoints(
-            @Nullable LoggedObject logged, RecoveryRule.Base base, Runnable restart, EncodedRecords.Taker state) {
+            @Nullable LoggedObject logged, RecoveryRule.Base base, Runnable restart, EncodedRecords.Taker receiver) {
         this.logged = logged;
         this.position = base.position();
         this.basePrecedesJournal = base.precedesJournal();
         this.restart = restart;
-        this.state = state;
+        this.receiver = receiver;
     }
 
     /** Reads the records, starting at the last record that contains a whole state. */
@@ -120,6 +124,7 @@ public final class LoggedCheckpoints implements RecordReader {
             if (each.object() != logged.number()) {
                 continue;
             }
+            // Changes that are too large for a redo record precede it as a logged checkpoint, which readPart applies.
             if (each.isInline()) {
                 take(LoggedState.of(at, each), /* isCommit= */ true);
             }
@@ -129,25 +134,27 @@ public final class LoggedCheckpoints implements RecordReader {
         }
     }
 
-    private void readPart(JournalRecord.CheckpointPart part, LoggedObject logged) {
-        LoggedState complete = partAssembler.add(part); // Null until the last record of the checkpoint.
+    private void readPart(JournalRecord.CheckpointPart record, LoggedObject logged) {
+        LoggedState complete = partAssembler.add(record); // Null until the last record of the checkpoint.
         if (complete != null && logged.isTrueAt(complete.position()) && !logged.isUndecided(complete.position())) {
-            take(complete, /* isCommit= */ part.part().ofUnit());
+            take(complete, /* isCommit= */ record.part().ofUnit());
         }
     }
 
     /** Applies a logged state, unless the state that it builds on has not been reached. */
-    private void take(LoggedState checkpoint, boolean isCommit) {
-        if (advance(checkpoint, isCommit)) {
-            checkpoint.records().accept(this::applyRecord);
-            root = checkpoint.root();
-            hash = checkpoint.hash();
+    private void take(LoggedState next, boolean isCommit) {
+        boolean hasAdvanced = advance(next, isCommit);
+        if (hasAdvanced) {
+            next.records().accept(this::applyChunk);
+            root = next.root();
+            hash = next.hash();
         }
     }
 
     /**
-     * Advances to a record. Returns false if the state that the record builds on has not been reached. {@code isCommit}
-     * is true for the changes of a redo record or a transaction, and false for any other logged checkpoint.
+     * Moves {@link #position} to a logged state. If its base has not been reached, notes the gap instead, and returns
+     * false. {@code isCommit} is true for the changes of a redo record or a transaction, and false for any other logged
+     * checkpoint.
      */
     private boolean advance(LoggedState next, boolean isCommit) {
         long at = next.position();
@@ -177,12 +184,12 @@ public final class LoggedCheckpoints implements RecordReader {
         return true;
     }
 
-    private void applyRecord(int type, byte[] record) {
-        bytes += record.length;
+    private void applyChunk(int type, byte[] chunk) {
+        bytes += chunk.length;
         if (position == wholeAt) {
-            wholeBytes += record.length;
+            wholeBytes += chunk.length;
         }
-        state.take(type, record);
+        receiver.take(type, chunk);
     }
 
     /** Returns the size of the last whole state among the records; 0 if there was none. */

@@ -112,7 +112,8 @@ public final class ObjectCompaction {
         if (previous != null && previous.floor() == PackedObject.CONTINUES) {
             // Such an entry only adds records to one in an older pack, so it has no state to merge them into.
             carryAllAfter(0);
-            return entry(PackedObject.CONTINUES, /* superseded= */ 0, /* image= */ null, /* mayHaveMessages= */ true);
+            return entry(
+                    PackedObject.CONTINUES, /* supersededFile= */ 0, /* image= */ null, /* mayHaveMessages= */ true);
         }
         StoredCheckpoint file = base.file();
         long basePosition = file != null ? file.position() : previousFloor();
@@ -153,7 +154,7 @@ public final class ObjectCompaction {
         }
         if (previous == null) {
             // There is no saved state, so all records are carried.
-            return entry(/* floor= */ 0, /* superseded= */ 0, /* image= */ null, /* mayHaveMessages= */ true);
+            return entry(/* floor= */ 0, /* supersededFile= */ 0, /* image= */ null, /* mayHaveMessages= */ true);
         }
         // The base is that of the previous entry.
         return entry(basePosition, previous.file(), previous.image(), previous.mayHaveMessages());
@@ -207,13 +208,13 @@ public final class ObjectCompaction {
             graph.keepAll(); // A later record may refer to a part that is unreachable now.
         }
         // A file at the image's own position may have further changes, so it is superseded only if it was merged.
-        long superseded = previouslySuperseded();
+        long supersededFile = previouslySuperseded();
         for (StoredCheckpoint each : source.files()) {
             if (each.position() < position || base.files().contains(each)) {
-                superseded = Math.max(superseded, each.number());
+                supersededFile = Math.max(supersededFile, each.number());
             }
         }
-        return entry(position, superseded, PackedObject.Image.of(root, hash, graph), hasMessages(graph));
+        return entry(position, supersededFile, PackedObject.Image.of(root, hash, graph), hasMessages(graph));
     }
 
     /** Returns whether the objects that a merge keeps include an outbox with a pending message. */
@@ -224,11 +225,11 @@ public final class ObjectCompaction {
     /**
      * Creates the entry with the carried records. Drops them if they are only declarations that nothing needs.
      *
-     * @param superseded the number up to which checkpoint files are superseded
+     * @param supersededFile the file number up to which checkpoint files are superseded
      * @param mayHaveMessages false only if the state is known to have no pending outbox message
      */
     private PackedObject entry(
-            long floor, long superseded, PackedObject.@Nullable Image image, boolean mayHaveMessages) {
+            long floor, long supersededFile, PackedObject.@Nullable Image image, boolean mayHaveMessages) {
         // With a full state, the entry needs no record of the creation. And a passive object declares itself again when
         // it is loaded.
         if (isPassive && !carriesChanges() && (image != null || base.file() != null)) {
@@ -240,7 +241,7 @@ public final class ObjectCompaction {
                 identity,
                 source.number(),
                 floor,
-                superseded,
+                supersededFile,
                 /* last= */ hasFloor ? Math.max(floor, lastRecord()) : lastRecord(),
                 lastChangeMillis,
                 lastUnit,

@@ -29,8 +29,10 @@ public final class ObjectSource implements RecordSource {
     /** Reads records directly at their positions; null if they must be read through the store. */
     private final DirectAccess.@Nullable LogRanges ranges;
 
+    /** The positions of the object's records, including those in its pack entry; null if it has none. */
     private final @Nullable LoggedObject logged;
-    private final long number;
+
+    private final long id;
 
     ObjectSource(
             StoreIndex index,
@@ -47,15 +49,16 @@ public final class ObjectSource implements RecordSource {
         this.ranges = ranges;
         LogIndex log = index.log();
         long storedId = storedId(packed, files);
-        LoggedObject found = log.find(storedId);
+        LoggedObject byId = log.find(storedId);
         if (packed != null && !packed.records().isEmpty()) {
-            // Adds the records that compaction has copied into the pack unmerged to the object's index.
-            found = log.findPacked(storedId, packed.identity().inLog(), packedUpTo);
-            packed.read(0, found::carried);
+            // Compaction has copied some records into the pack entry without merging them. Index those too.
+            byId = log.findPacked(storedId, packed.identity().inLog(), packedUpTo);
+            packed.read(0, byId::carried);
         }
-        // Earlier versions gave an object another id if all its records had been pruned.
-        this.logged = found != null ? found : index.resolver().logged(identity);
-        this.number = logged == null ? storedId : logged.number();
+        // If no record has the stored id, search by name: earlier versions gave an object another id if all its records
+        // had been pruned.
+        this.logged = byId != null ? byId : index.resolver().logged(identity);
+        this.id = logged == null ? storedId : logged.number();
     }
 
     /** Returns the object's id in the journal according to its pack entry, or else its newest file; otherwise 0. */
@@ -95,13 +98,14 @@ public final class ObjectSource implements RecordSource {
         if (logged == null) {
             return entry == null && files.isEmpty();
         }
+        // If the directory has another id, the object is older than these records.
         return logged.isWhole() && (entry == null || entry.number() == logged.number());
     }
 
     /** Reads the given checkpoint files completely, and returns whether they are intact. */
     public boolean isIntact(List<StoredCheckpoint> chain) {
         try {
-            chain.forEach(each -> index.store().readSnapshot(each.snapshot(), (number, type, data) -> {}));
+            chain.forEach(each -> index.store().readSnapshot(each.snapshot(), (record, type, data) -> {}));
             return true;
         } catch (StoreCorruptException damaged) {
             return false;
@@ -134,7 +138,7 @@ public final class ObjectSource implements RecordSource {
 
     /** Returns the object's id in the journal; 0 if it has none yet. */
     public long number() {
-        return number;
+        return id;
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class PackSalvage {
     private final Map<Long, Identity> names = new HashMap<>();
 
     /** The last journal position that the packs replace. */
-    private long position;
+    private long packedUpTo;
 
     /**
      * Reads all packs of a store.
@@ -72,17 +72,18 @@ public final class PackSalvage {
         this.keepsOlder = keepsOlder;
         Packs packs = index.leases().current();
         Map<Long, Snapshot> files = possiblePacks();
-        position = packs.position();
+        packedUpTo = packs.position();
         // The layers, newest first: a newest pack that was not found, the tombstones, and the known packs.
         long missingNewest = index.finder().missingNewest();
         if (missingNewest != 0) {
             addMissingNewest(missingNewest, files.get(missingNewest));
         }
-        Snapshot copy = packs.tombstones();
-        tombstoneLayer = copy == null ? null : PackRemains.of(Objects.requireNonNull(index.access()), copy);
-        if (copy != null) {
+        Snapshot tombstoneCopy = packs.tombstones();
+        tombstoneLayer =
+                tombstoneCopy == null ? null : PackRemains.of(Objects.requireNonNull(index.access()), tombstoneCopy);
+        if (tombstoneCopy != null) {
             layers.add(Objects.requireNonNull(tombstoneLayer));
-            replaced.add(copy);
+            replaced.add(tombstoneCopy);
         }
         index.finder().numbers().forEach(each -> addLayer(each, files.get(each)));
         findObjectsOutsidePacks();
@@ -102,7 +103,7 @@ public final class PackSalvage {
      * builds on are unknown.
      */
     private void addMissingNewest(long number, @Nullable Snapshot withDamagedHead) {
-        position = withDamagedHead == null ? index.store().first() - 1 : withDamagedHead.position();
+        packedUpTo = withDamagedHead == null ? index.store().first() - 1 : withDamagedHead.position();
         addLayer(number, withDamagedHead);
         if (withDamagedHead != null) {
             layers.add(PackRemains.missing("any pack that " + Snapshot.file(number) + " builds on"));
@@ -140,7 +141,7 @@ public final class PackSalvage {
 
     /** Returns the position of the new pack. */
     public long position() {
-        return position;
+        return packedUpTo;
     }
 
     /** Returns the packs that the new one replaces. */
@@ -190,7 +191,7 @@ public final class PackSalvage {
 
     private boolean hasLaterRecords(long number) {
         LoggedObject logged = index.log().find(number);
-        return logged != null && logged.last() > position;
+        return logged != null && logged.last() > packedUpTo;
     }
 
     /** Merges the sorted layers, and passes on one entry for each object, in the order of identities. */
@@ -199,24 +200,24 @@ public final class PackSalvage {
         List<@Nullable PackEntry> heads = new ArrayList<>(); // The next entry of each layer.
         layers.forEach(each -> cursors.add(each.entries()));
         cursors.forEach(each -> heads.add(each.get()));
-        Identity each = nextIdentity(BEFORE_ALL, heads);
-        while (each != null) {
+        Identity identity = nextIdentity(BEFORE_ALL, heads);
+        while (identity != null) {
             PackEntry newest = null;
             boolean mayBeOutdated = false;
             for (int i = 0; i < layers.size(); i++) {
                 PackEntry head = heads.get(i);
-                if (head != null && head.identity().equals(each)) {
+                if (head != null && head.identity().equals(identity)) {
                     newest = newest == null ? head : newest.over(head);
                     heads.set(i, cursors.get(i).get());
                 }
                 // A loss matters until a complete entry is found. A continuation only adds records to an older entry.
-                mayBeOutdated |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
+                mayBeOutdated |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), identity);
             }
             // A tombstone only says that the packs have no state, so it also suits an object that lives outside of
             // them. A continuation that is left has no older entry, and becomes a complete one.
-            PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(/* older= */ null);
-            to.accept(mayBeOutdated ? resolveOutdated(found, uncertain) : found);
-            each = nextIdentity(each, heads);
+            PackEntry complete = newest == null ? PackEntry.tombstone(identity) : newest.over(/* older= */ null);
+            to.accept(mayBeOutdated ? resolveOutdated(complete, uncertain) : complete);
+            identity = nextIdentity(identity, heads);
         }
     }
 
@@ -252,19 +253,19 @@ public final class PackSalvage {
      */
     private PackEntry resolveOutdated(PackEntry older, Consumer<Identity> uncertain) {
         Identity identity = older.identity();
-        ObjectSource source = index.source(identity, new Packs(List.of(), position));
+        ObjectSource source = index.source(identity, new Packs(List.of(), packedUpTo));
         boolean isOutside = outsidePacks.contains(identity);
-        boolean isRemovedAfterPacks = index.log().removed().getOrDefault(identity.inLog(), 0L) > position;
+        boolean isRemovedAfterPacks = index.log().removed().getOrDefault(identity.inLog(), 0L) > packedUpTo;
         // An object's number is the position of the record that has created it.
         boolean isCreatedAfterPacks =
-                source.number() > position && source.files().isEmpty();
+                source.number() > packedUpTo && source.files().isEmpty();
         boolean hasNoData = !isOutside && older.isTombstone();
         if (isRemovedAfterPacks || isCreatedAfterPacks || hasNoData) {
             return PackEntry.tombstone(identity);
         }
         PackEntry stateless =
-                PackedObject.withoutState(identity, source.number(), position).encode();
-        if (source.files().stream().anyMatch(each -> each.position() >= position)) {
+                PackedObject.withoutState(identity, source.number(), packedUpTo).encode();
+        if (source.files().stream().anyMatch(each -> each.position() >= packedUpTo)) {
             return stateless;
         }
         PackedObject whole = wholeStateInJournal(identity, source);
@@ -281,7 +282,7 @@ public final class PackSalvage {
     /** Returns an entry with the last whole state that the journal has after the packs; null if there is none. */
     private @Nullable PackedObject wholeStateInJournal(Identity identity, ObjectSource source) {
         LoggedObject logged = source.logged();
-        if (logged == null || logged.lastImage() <= position) {
+        if (logged == null || logged.lastImage() <= packedUpTo) {
             return null;
         }
         // Later records may refer to any part of that state, so the object does not count as passive.

@@ -99,7 +99,7 @@ public final class RecoveryRule {
             Predicate<StoredCheckpoint> isValid,
             Predicate<List<StoredCheckpoint>> isReadable) {
         for (StoredCheckpoint each : newestFirst) {
-            if ((packed == null || packed.continues(each.snapshot())) && isValid.test(each)) {
+            if ((packed == null || packed.acceptsFile(each.snapshot())) && isValid.test(each)) {
                 List<StoredCheckpoint> chain = chain(newestFirst, each);
                 if (chain != null && isReadable.test(chain)) {
                     return new Base(chain, packed);

@@ -87,10 +87,10 @@ public final class StoreIndex {
         leases.install(packs);
         obsolete.addAll(finder.obsolete());
         // Read the whole journal.
-        Map<Long, Identity> names = packs.names(store);
+        Map<Long, Identity> identitiesByNumber = packs.names(store);
         store.read(store.first(), (position, type, data) -> {
             if (position > packs.position()) {
-                beginAfterPacks(packs, names);
+                beginAfterPacks(packs, identitiesByNumber);
             }
             JournalRecord record = JournalRecord.read(position, type, data);
             // Packs replace only the records of objects. The index still needs the clean shutdowns (Run), and the
@@ -102,8 +102,8 @@ public final class StoreIndex {
             records.read(position, type, data.duplicate());
             directory.read(record);
         });
-        beginAfterPacks(packs, names); // In case no record follows the packs.
-        dropRemovedFiles();
+        beginAfterPacks(packs, identitiesByNumber); // In case no record follows the packs.
+        dropRemovedFiles(); // Applies the tombstones after the packs.
         // Name the numbers whose declarations were pruned, from the files and the directory.
         files.owners()
                 .forEach(owner -> nameIfLogged(files.of(owner).get(0).header().number(), owner));
@@ -128,13 +128,14 @@ public final class StoreIndex {
     }
 
     /**
-     * Drops the index of the records that the packs replace, and takes the objects' names from the packs. Runs once.
+     * Drops the index of the records that the packs replace, and names the numbers that the packs list. Only the first
+     * call has an effect.
      */
-    private void beginAfterPacks(Packs packs, Map<Long, Identity> names) {
+    private void beginAfterPacks(Packs packs, Map<Long, Identity> identitiesByNumber) {
         if (!isPastPacks && packs.position() > 0) {
             dropRemovedFiles(); // Applies the tombstones so far, before they are discarded.
             log.discardUpTo(packs.position(), any -> false);
-            names.forEach((number, identity) -> log.name(number, identity.name(), identity.key()));
+            identitiesByNumber.forEach((number, identity) -> log.name(number, identity.name(), identity.key()));
         }
         isPastPacks = true;
     }
@@ -144,7 +145,7 @@ public final class StoreIndex {
         log.removed().forEach((named, position) -> discard(files.takeBefore(Identity.of(named), position)));
     }
 
-    /** Links an id in the journal to its identity, since the record that declared it may have been pruned. */
+    /** Links a number in the journal to its identity, since the record that declared it may have been pruned. */
     private void nameIfLogged(long number, Identity identity) {
         if (log.find(number) != null) {
             LoggedObject unused = log.findOrName(number, identity.name(), identity.key());
@@ -166,7 +167,7 @@ public final class StoreIndex {
             if (packed == null || packed.image() == null || each.newest() > packed.file()) {
                 missing.add(each);
             } else if (entry != null && entry.newest() <= packed.file()) {
-                directory.packed(each.owner(), entry);
+                directory.dropSuperseded(each.owner(), entry);
             }
         }
         return missing;
@@ -226,10 +227,11 @@ public final class StoreIndex {
             DirectAccess.@Nullable LogRanges ranges) {
         PackEntry entry = isRemoved(identity, packs) ? null : entries.apply(identity);
         List<StoredCheckpoint> checkpoints = files.of(identity);
-        // Add the files under the object's former names. Their pack entry applies only if no live one was found yet.
+        // Add the files under the object's former names. The pack entry of a former name applies only if no entry other
+        // than a tombstone was found yet.
         for (Identity each : resolver.aliases(identity)) {
-            boolean hasLiveEntry = entry != null && !entry.isTombstone();
-            if (!hasLiveEntry && !isRemoved(each, packs)) {
+            boolean hasStateInPack = entry != null && !entry.isTombstone();
+            if (!hasStateInPack && !isRemoved(each, packs)) {
                 entry = packs.entry(each);
             }
             checkpoints.addAll(files.of(each));
@@ -248,16 +250,17 @@ public final class StoreIndex {
     public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
-            // Add up to limit objects from the packs; the last statement cuts the union to the limit.
-            PackCursor cursor = new PackCursor(lease.packs().all(), range -> {}).seek(previous);
-            int count = 0;
+            // Each source supplies its first objects; the last statement cuts their union to the limit. An entry that
+            // is only declared has no saved state.
+            PackCursor cursor = new PackCursor(lease.packs().all(), damagedRange -> {}).seek(previous);
+            int takenFromPacks = 0;
             PackEntry entry = cursor.next();
-            while (entry != null && count < limit && wanted.test(entry.identity())) {
-                if (isLive(entry, lease.packs())
+            while (entry != null && takenFromPacks < limit && wanted.test(entry.identity())) {
+                if (isUnremoved(entry, lease.packs())
                         && !entry.identity().equals(previous)
                         && !Objects.requireNonNull(entry.decode()).isOnlyDeclared()) {
                     found.add(entry.identity());
-                    count++;
+                    takenFromPacks++;
                 }
                 entry = cursor.next();
             }
@@ -309,10 +312,11 @@ public final class StoreIndex {
     }
 
     /** Returns whether an entry is neither a tombstone nor hidden by one. */
-    private boolean isLive(PackEntry entry, Packs packs) {
+    private boolean isUnremoved(PackEntry entry, Packs packs) {
         return !entry.isTombstone() && !isRemoved(entry.identity(), packs);
     }
 
+    /** As {@link #hasState}, but true if a damaged block leaves that unknown. */
     private boolean mayHaveState(Identity identity) {
         try {
             return hasState(identity);
@@ -328,11 +332,11 @@ public final class StoreIndex {
         files.owners().forEach(each -> names.add(each.name()));
         directory.all().keySet().forEach(each -> names.add(each.name()));
         try (PackLeases.Lease lease = leases.acquire()) {
-            PackCursor cursor = new PackCursor(lease.packs().all(), range -> {});
+            PackCursor cursor = new PackCursor(lease.packs().all(), damagedRange -> {});
             for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
-                if (isLive(each, lease.packs())) {
+                if (isUnremoved(each, lease.packs())) {
                     names.add(each.identity().name());
-                    // Skips all other keys of this name.
+                    // Skip the other keys of this class, by seeking to the least name that is greater.
                     cursor.seek(new Identity(each.identity().name() + '\0', null));
                 }
             }

@@ -190,12 +190,12 @@ public final class ArchiveSearch {
 
     /** Returns the history that the moment belongs to. */
     private History select(List<CopyInfo> others) {
-        List<CopyInfo> copies = Stream.concat(allBackups.stream().map(Details::info), others.stream())
+        List<CopyInfo> infos = Stream.concat(allBackups.stream().map(Details::info), others.stream())
                 .toList();
         if (!moment.isTime()) {
-            return selectByPosition(copies);
+            return selectByPosition(infos);
         }
-        List<History> begun = copies.stream()
+        List<History> begun = infos.stream()
                 .map(CopyInfo::history)
                 .distinct()
                 .flatMap(history -> history.lineage().stream())
@@ -204,17 +204,17 @@ public final class ArchiveSearch {
         return latest(begun, this::correctedStart);
     }
 
-    private History selectByPosition(List<CopyInfo> copies) {
+    private History selectByPosition(List<CopyInfo> infos) {
         History named = ofNamedBackup();
         if (named != null) {
             return named;
         }
-        List<History> reaching = copies.stream()
+        List<History> reaching = infos.stream()
                 .filter(each -> each.lastRecord() + CLOSE_MARK >= moment.position())
                 .map(CopyInfo::history)
                 .distinct()
                 .toList();
-        return latest(reaching, History::began);
+        return latest(reaching, History::began); // Start times are corrected only against the time of a moment.
     }
 
     /** Returns the history that no other has replaced. Clocks decide only if there are several. */
@@ -354,8 +354,8 @@ public final class ArchiveSearch {
         return null;
     }
 
-    private boolean reaches(Candidate end) {
-        return moment.isTime() ? end.asOf.isAfter(moment.time()) : end.limit >= moment.position();
+    private boolean reaches(Candidate candidate) {
+        return moment.isTime() ? candidate.asOf.isAfter(moment.time()) : candidate.limit >= moment.position();
     }
 
     /** Returns the files that end with one of the given backups; null if the journal to each has a gap. */
@@ -363,12 +363,14 @@ public final class ArchiveSearch {
         Map<Long, List<Candidate>> byHistory = reaching.stream()
                 .filter(each -> each.backup != null)
                 .collect(Collectors.groupingBy(each -> each.history.id(), LinkedHashMap::new, Collectors.toList()));
-        for (List<Candidate> same : byHistory.values()) {
-            Set<Backup> wanted = same.stream().map(Candidate::backup).collect(Collectors.toSet());
+        for (List<Candidate> ofOneHistory : byHistory.values()) {
+            Set<Backup> wanted = ofOneHistory.stream().map(Candidate::backup).collect(Collectors.toSet());
             StoreState state = backups.findStore(source, this::precedesMoment, wanted::contains);
             if (state != null) {
-                long limit = same.stream().mapToLong(Candidate::limit).max().orElseThrow();
-                return Archive.of(state, moment, same.get(0).history, keys).reaching(limit, COMPLETE);
+                long limit =
+                        ofOneHistory.stream().mapToLong(Candidate::limit).max().orElseThrow();
+                return Archive.of(state, moment, ofOneHistory.get(0).history, keys)
+                        .reaching(limit, COMPLETE);
             }
         }
         return null;
@@ -388,14 +390,15 @@ public final class ArchiveSearch {
     }
 
     /** Returns the files that end with a copy; null if the journal to it has a gap. */
-    private @Nullable Archive open(Candidate end) throws IOException {
-        StoreState state = end.copy == null
-                ? backups.findStore(source, this::precedesMoment, Objects.requireNonNull(end.backup)::equals)
-                : continuedBy(end.copy);
+    private @Nullable Archive open(Candidate candidate) throws IOException {
+        StoreState state = candidate.copy == null
+                ? backups.findStore(source, this::precedesMoment, Objects.requireNonNull(candidate.backup)::equals)
+                : continuedBy(candidate.copy);
         if (state == null) {
             return null;
         }
-        return Archive.of(state, moment, end.history, keys).reaching(end.limit, reaches(end) ? COMPLETE : end.asOf);
+        return Archive.of(state, moment, candidate.history, keys)
+                .reaching(candidate.limit, reaches(candidate) ? COMPLETE : candidate.asOf);
     }
 
     /** Joins a copy to the backups that it continues; returns null if it is damaged, or continues none. */

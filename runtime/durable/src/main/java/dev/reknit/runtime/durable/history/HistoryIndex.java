@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * #noteCarried} adds the records of an object's pack entry later, when its state is requested.
  */
 final class HistoryIndex {
+    private static final long NO_NUMBER = 0;
+
     /** Selects the objects to index. If only one is wanted, that is every object with its key. */
     private final Predicate<Identity> isIndexed;
 
@@ -44,6 +46,7 @@ final class HistoryIndex {
 
     private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
     private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
+    /** The store of each indexed file, by file number. A file that several stores have is indexed once. */
     private final Map<Long, Store> storeBySnapshot = new HashMap<>();
 
     /** The checkpoints whose last records have not been read yet, by object number. */
@@ -72,7 +75,7 @@ final class HistoryIndex {
                 } else if (backupFiles.isEmpty() || backupFiles.contains(Snapshot.file(snapshot.number()))) {
                     finder.add(snapshot, data);
                 } else {
-                    return;
+                    return; // A pack that the backup does not include.
                 }
                 storeBySnapshot.put(snapshot.number(), store);
             });
@@ -105,11 +108,11 @@ final class HistoryIndex {
             if (declared.isCreation()) {
                 object.addCreation(position);
             }
-        } else if (record instanceof JournalRecord.CheckpointPart part) {
-            if (part.part().isFirst()) {
-                register(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
+        } else if (record instanceof JournalRecord.CheckpointPart ofCheckpoint) {
+            if (ofCheckpoint.part().isFirst()) {
+                register(CheckpointHeader.read(ofCheckpoint.data().duplicate()).identity(), ofCheckpoint.object());
             }
-            notePart(part, completed -> find(part.object()).ifPresent(it -> it.add(completed)));
+            notePart(ofCheckpoint, completed -> find(ofCheckpoint.object()).ifPresent(it -> it.add(completed)));
         } else if (record instanceof JournalRecord.Call call) {
             find(call.object()).ifPresent(object -> object.addCommand(call.object(), position));
         } else if (record instanceof JournalRecord.Erasure erasure) {
@@ -139,6 +142,7 @@ final class HistoryIndex {
         }
     }
 
+    /** Describes a redo record. If a checkpoint file with the same state follows, the record is a copy of that file. */
     private static ObjectHistory.Logged loggedState(long position, CommitRecord commit, CommitRecord.Section section) {
         return new ObjectHistory.Logged(
                 /* first= */ position,
@@ -176,12 +180,12 @@ final class HistoryIndex {
                             CheckpointStamp.of(record).isCopy(),
                             /* committedAt= */ 0));
         }
-        ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
-        if (first != null) {
+        ObjectHistory.Logged begun = part.isLast() ? incomplete.remove(part.object()) : null;
+        if (begun != null) {
             // A transaction's checkpoint is valid only from its commit, which ObjectHistory.addCommit fills in.
             long committedAt = part.ofUnit() ? Long.MAX_VALUE : position;
             completed.accept(
-                    new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), committedAt));
+                    new ObjectHistory.Logged(begun.first(), position, begun.base(), begun.isCopy(), committedAt));
         }
     }
 
@@ -189,7 +193,7 @@ final class HistoryIndex {
     private void noteEntry(
             long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
         if (entry == null) {
-            register(identity, 0).addRemoval(position);
+            register(identity, NO_NUMBER).addRemoval(position); // An item without an entry is a tombstone.
             return;
         }
         for (String each : entry.formerNames()) {
@@ -202,10 +206,10 @@ final class HistoryIndex {
     private void joinRenamed(Identity formerIdentity, Identity identity, BasePacks packs) {
         // The former name may occur only in a pack, in which case it has no history yet.
         ObjectHistory former = isIndexed.test(identity) && packs.mayHave(formerIdentity)
-                ? register(formerIdentity, 0)
+                ? register(formerIdentity, NO_NUMBER)
                 : byName.get(formerIdentity);
         if (former != null && former != byName.get(identity)) {
-            former.continueAs(register(identity, 0));
+            former.continueAs(register(identity, NO_NUMBER));
             former.names().forEach(name -> byName.put(name, former));
             former.numbers().forEach(number -> byNumber.put(number, former));
         }
@@ -213,14 +217,14 @@ final class HistoryIndex {
 
     /**
      * Returns the history of an object, which is created if necessary. For an object that is not indexed, returns an
-     * empty history that is not retained. A number of 0 means that none is known.
+     * empty history that is not retained. The number is 0 if none is known.
      */
     ObjectHistory register(Identity identity, long number) {
         if (!isIndexed.test(identity)) {
             return new ObjectHistory(identity);
         }
         ObjectHistory object = byName.computeIfAbsent(identity, ObjectHistory::new);
-        if (number != 0) {
+        if (number != NO_NUMBER) {
             object.numbers().add(number);
             byNumber.put(number, object);
         }

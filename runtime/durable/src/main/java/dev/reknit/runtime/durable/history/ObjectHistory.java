@@ -201,38 +201,38 @@ public final class ObjectHistory {
         files.put(file.number(), file);
     }
 
-    void add(Logged checkpoint) {
-        logged.put(checkpoint.last(), checkpoint);
+    void add(Logged state) {
+        logged.put(state.last(), state);
     }
 
     /** Adds a logged state that compaction has copied into a pack. It copies only committed ones. */
-    void addCarried(Logged checkpoint) {
-        long last = checkpoint.last();
+    void addCarried(Logged state) {
+        long last = state.last();
         logged.putIfAbsent(
                 last,
                 new Logged(
-                        checkpoint.first(),
+                        state.first(),
                         last,
-                        checkpoint.base(),
-                        checkpoint.isCopy(),
+                        state.base(),
+                        state.isCopy(),
                         commitByPrunedState.getOrDefault(last, last)));
     }
 
-    /** Notes that the record at {@code position} commits the logged state that ends at {@code checkpoint}. */
-    void addCommit(long checkpoint, long position) {
-        Logged state = logged.get(checkpoint);
+    /** Notes that the record at {@code position} commits the logged state that ends at {@code stateEnd}. */
+    void addCommit(long stateEnd, long position) {
+        Logged state = logged.get(stateEnd);
         if (state != null) {
             long committedAt = Math.min(position, state.committedAt());
-            add(new Logged(state.first(), checkpoint, state.base(), /* isCopy= */ false, committedAt));
-        } else if (checkpoint != 0) {
+            add(new Logged(state.first(), stateEnd, state.base(), /* isCopy= */ false, committedAt));
+        } else if (stateEnd != 0) {
             commitByPrunedState = writable(commitByPrunedState);
-            commitByPrunedState.putIfAbsent(checkpoint, position);
+            commitByPrunedState.putIfAbsent(stateEnd, position);
         }
     }
 
-    void addAbort(long entry, long abortPosition) {
+    void addAbort(long cancelled, long abortPosition) {
         abortByRecord = writable(abortByRecord);
-        abortByRecord.put(entry, abortPosition);
+        abortByRecord.put(cancelled, abortPosition);
     }
 
     void addRemoval(long position) {

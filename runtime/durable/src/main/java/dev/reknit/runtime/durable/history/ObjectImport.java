@@ -50,14 +50,21 @@ public final class ObjectImport {
     private static final String BEGINS = "reknit.restore";
 
     private static final String ENDS = "reknit.restored";
+    /** The moment that includes the whole journal. */
     private static final Moment NOW = new Moment(Instant.MAX, Long.MAX_VALUE);
+
     private static final JournaledMethods NO_METHODS = JournaledMethods.of(MethodHandles.lookup());
 
+    /** The store's folder. From {@code begin(note)} until {@code finish()}, other readers reject it. */
     private final UnfinishedRestore folder;
+
     private final @Nullable KeyProvider keys;
     private final Moment moment;
 
-    /** The position at which the journal ended before an interrupted import began. */
+    /**
+     * The position in the note of an interrupted import: where the journal ended before it began, but at least 1. It is
+     * 0 if that import began in a new folder, or there is no note.
+     */
     private final long begunAt;
 
     /** The object and the moment of the interrupted import, as text; null if there is none. */
@@ -124,7 +131,7 @@ public final class ObjectImport {
      */
     public void write(List<PastState> states, FolderStoreSettings settings, boolean isNew) throws IOException {
         String task = describeTask(states.get(0).object().identity());
-        // Leave the note first. Its position is 0 only for a new folder; see wasNew().
+        // Leave the note first; see begunAt for its position.
         if (isNew) {
             folder.begin("0 " + task);
             folder.clear();
@@ -136,7 +143,7 @@ public final class ObjectImport {
                 folder.begin(Math.max(1, store.durable()) + " " + task);
             }
             appendUnit(store, BEGINS, isNew ? List.of() : existingObjects(states));
-            states.forEach(each -> write(store, each));
+            states.forEach(each -> recreate(store, each));
             appendUnit(store, ENDS, List.of());
             deleteObsolete(store);
         }
@@ -178,10 +185,10 @@ public final class ObjectImport {
     }
 
     /** Removes an object, and creates it again with a state. */
-    static void write(Store store, PastState state) {
+    static void recreate(Store store, PastState state) {
         Identity identity = state.object().identity();
         // Record the removal, then declare the object again, which gives it a new number (its id in the journal).
-        CheckpointDirectory.giveUp(store, List.copyOf(state.object().names()));
+        CheckpointDirectory.appendResets(store, List.copyOf(state.object().names()));
         Journal journal = new Journal(store, new LogIndex(), identity.name(), identity.key(), NO_METHODS);
         long number = journal.declared();
         CheckpointHeader old = state.header();
@@ -226,6 +233,8 @@ public final class ObjectImport {
      * Writes the checkpoint both to a file and to the journal, in the same way as a store whose journal is backed up.
      */
     private static void writeCheckpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
+        // In the journal, the first record is the header, followed by a stamp that marks the checkpoint as the copy of
+        // a file.
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
         List<byte[]> records =
                 new ArrayList<>(List.of(CheckpointStamp.now(/* isCopy= */ true).behind(header)));
@@ -242,13 +251,14 @@ public final class ObjectImport {
     /** Copies the part of a record after the object's number. A declaration gets the object's current name. */
     private static void copyRecord(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
         if (type == RecordType.DECLARATION) {
-            to.put(from.get());
+            to.put(from.get()); // The flags, which precede the name.
             String unused = Identity.text(from); // Skips the old name.
             Identity.putText(to, identity.name());
         }
         to.put(from);
     }
 
+    /** Deletes the checkpoint files that precede a removal of their object. */
     static void deleteObsolete(Store store) {
         currentTimeline(store)
                 .objects()

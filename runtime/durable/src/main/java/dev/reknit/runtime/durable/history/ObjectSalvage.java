@@ -84,20 +84,25 @@ public final class ObjectSalvage {
      */
     public static Result run(Store store, Set<Identity> unrecoverable, Set<Identity> missingFiles) {
         ObjectSalvage salvage = new ObjectSalvage(store);
-        List<ObjectHistory.Recipe> withCalls = new ArrayList<>();
+        List<ObjectHistory.Recipe> withCommandsToCheck = new ArrayList<>();
         // An object that only a pack has needs no check if its entry is a whole state without records.
         salvage.timeline
                 .identities(each -> !each.records().isEmpty() || !each.isSelfContained())
                 .forEachOrdered(each -> salvage.checkStates(
-                        each, unrecoverable.contains(each), missingFiles.contains(each), withCalls));
-        salvage.forEachState(withCalls, salvage::checkCalls);
+                        each, unrecoverable.contains(each), missingFiles.contains(each), withCommandsToCheck));
+        salvage.forEachState(withCommandsToCheck, salvage::checkCalls);
         salvage.rollBackPartners();
         return salvage.write();
     }
 
-    /** Decides whether to rewrite an object. Adds it to {@code withCalls} if its commands must be checked too. */
+    /**
+     * Decides whether to rewrite an object. Adds it to {@code withCommandsToCheck} if its commands must be checked too.
+     */
     private void checkStates(
-            Identity identity, boolean isUnrecoverable, boolean missesFile, List<ObjectHistory.Recipe> withCalls) {
+            Identity identity,
+            boolean isUnrecoverable,
+            boolean missesFile,
+            List<ObjectHistory.Recipe> withCommandsToCheck) {
         ObjectHistory.Recipe recipe = recipeAt(identity, timeline.last());
         boolean isSuspect = isUnrecoverable || missesFile;
         ObjectHistory.Recipe usable = cutAtBreak(recipe, isSuspect);
@@ -115,7 +120,7 @@ public final class ObjectSalvage {
         if (plannedStates.containsKey(identity) && !canRebuild(identity, usable)) {
             plannedStates.put(identity, null); // The object is lost.
         } else if (recipe.object().hasCalls() && isLostUpTo(usable.position(), usable.last())) {
-            withCalls.add(usable); // The lost records may have been commands after the saved state.
+            withCommandsToCheck.add(usable); // The lost records may have been commands after the saved state.
         }
     }
 
@@ -278,7 +283,7 @@ public final class ObjectSalvage {
             if (state.isEmpty()) {
                 lost.add(recipe.object().identity());
             } else {
-                ObjectImport.write(store, state);
+                ObjectImport.recreate(store, state);
             }
         });
         if (!recipes.isEmpty()) {

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A past state of an object, in memory and still encoded: its saved values, and the commands logged after them. {@link
- * Timeline#load} fills it from checkpoint files, a pack and the journal, as its recipe prescribes.
+ * Timeline#load} fills it from checkpoint files, a pack and the journal, as its recipe prescribes. It calls {@link
+ * #readFile}, then {@link #readCarried}, and then {@link #readLog} or {@link #readCommit} for each journal record.
+ * <i>Commands</i> are calls, together with their declarations and aborts.
  */
 public final class PastState {
     private final ObjectHistory.Recipe recipe;
@@ -25,7 +27,7 @@ public final class PastState {
     /** The redo records and checkpoints in the journal that the recipe includes and that are not read yet. */
     private final Deque<ObjectHistory.Logged> unread;
 
-    private final LoggedState.Parts parts = new LoggedState.Parts();
+    private final LoggedState.Parts checkpointAssembler = new LoggedState.Parts();
     private final List<Value> values = new ArrayList<>();
     private final List<Command> commands = new ArrayList<>();
     private @Nullable CheckpointHeader header;
@@ -88,9 +90,9 @@ public final class PastState {
         long position = record.position();
         if (record instanceof JournalRecord.CheckpointPart part) {
             if (!unread.isEmpty() && position >= unread.element().first()) {
-                LoggedState whole = parts.add(part);
-                if (whole != null) {
-                    apply(whole);
+                LoggedState complete = checkpointAssembler.add(part);
+                if (complete != null) {
+                    apply(complete);
                 }
             }
         } else if (position > recipe.position() && position <= recipe.last()) {
@@ -106,10 +108,11 @@ public final class PastState {
     }
 
     private void apply(LoggedState next) {
-        // Base 0 normally marks a full state. But earlier releases wrote a file at position 0, and the first changes to
-        // that file have base 0 too. Only their contents then tell the two apart.
-        boolean isFirst = unread.size() == recipe.logged().size();
-        boolean mayBeChanges = recipe.base().precedesJournal() && isFirst;
+        // A full state replaces the values so far, and is marked by the base 0. But earlier releases wrote a file at
+        // position 0, and the first changes to that file have the base 0 too. In that one case, a state is full only if
+        // it is self-contained: if it has all the objects that it refers to.
+        boolean isFirstLoggedState = unread.size() == recipe.logged().size();
+        boolean isBaseAmbiguous = recipe.base().precedesJournal() && isFirstLoggedState;
         unread.remove();
         header = new CheckpointHeader(
                 object().identity(),
@@ -120,7 +123,7 @@ public final class PastState {
                 /* clean= */ false,
                 /* failures= */ 0,
                 /* runMillis= */ 0);
-        if (header.isFull() && (!mayBeChanges || next.isSelfContained())) {
+        if (header.isFull() && (!isBaseAmbiguous || next.isSelfContained())) {
             values.clear();
         }
         next.records().accept(this::add);
@@ -139,6 +142,7 @@ public final class PastState {
         return header == null && !hasCommands();
     }
 
+    /** Returns whether there is a call among the commands, rather than only declarations and aborts. */
     boolean hasCommands() {
         return commands.stream().anyMatch(each -> RecordType.isCall(each.type()));
     }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A candidate is compared with the newest backup by two ids. The <i>store id</i> is common to a store and all its
  * clones, and so excludes unrelated stores. The <i>copy id</i> distinguishes a restored or copied store from its
- * original, where it is empty. It is null if it is unknown.
+ * original. It is empty for the original, and null if it is unknown. A <i>history</i> is a branch of the journal, which
+ * each restore or takeover begins.
  *
  * <p>A copy has all calls that were acknowledged before its time {@code asOf}. That is {@link Instant#MAX} for a copy
  * that is known to be up to date, and {@link Instant#EPOCH} if nothing is known.
@@ -42,7 +43,7 @@ public final class SourceCopies {
     public SourceCopies(BackupRepository backups, String source) {
         this.backups = backups;
         this.source = source;
-        // A backup that was made after the whole journal was lost has no store id.
+        // Prefer the newest backup that has a store id. One that was made after the whole journal was lost has none.
         this.newestBackup = Archive.detailsOf(backups, source).stream()
                 .reduce((one, later) -> later.storeId() == 0 && one.storeId() != 0 ? one : later)
                 .orElse(null);
@@ -65,6 +66,7 @@ public final class SourceCopies {
 
     /** Returns the intact part of a closed store; null if the folder has no state of the source. */
     public @Nullable JournalCopy inFolder(Folder folder) throws IOException {
+        // A note shows that a restore into the folder is unfinished.
         if (newestBackup == null || new UnfinishedRestore(folder).note() != null || !hasSourceStoreId(folder)) {
             return null;
         }
@@ -72,7 +74,8 @@ public final class SourceCopies {
         boolean hasSourcePath = newestBackup.path().equals(folder.toString());
         boolean isSourceItself =
                 hasSourcePath && copyId.equals(newestBackup.info().copyId());
-        // At another path, a store with its original history cannot be told from a copy of its files.
+        // Any other folder counts only if the repository attributes it to the source. But at another path, a store with
+        // its original history cannot be told from a copy of its files, and never counts.
         boolean mayBeSource = hasSourcePath || !History.of(folder).equals(History.ORIGINAL);
         boolean isSource =
                 isSourceItself || (mayBeSource && backups.sourceOf(folder).equals(source));
@@ -110,7 +113,10 @@ public final class SourceCopies {
                 .toList();
     }
 
-    /** Returns whether a backup or another copy has later records of a copy's history. */
+    /**
+     * Returns whether the copy that {@code info} describes lacks records of its history that a backup or another copy
+     * has.
+     */
     public static boolean isBehind(CopyInfo info, List<BackupRepository.Details> backups, List<JournalCopy> others) {
         return Stream.concat(
                         others.stream().map(JournalCopy::info), backups.stream().map(BackupRepository.Details::info))
@@ -124,6 +130,7 @@ public final class SourceCopies {
                         .equals(Objects.requireNonNull(newestBackup).info().copyId());
     }
 
+    /** Returns whether a folder has a store id that does not contradict that of the backups. An id of 0 is unknown. */
     private boolean hasSourceStoreId(Folder folder) throws IOException {
         long id = Repair.id(folder);
         return newestBackup != null && id != 0 && (id == newestBackup.storeId() || newestBackup.storeId() == 0);

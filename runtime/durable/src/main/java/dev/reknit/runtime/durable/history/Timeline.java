@@ -228,7 +228,7 @@ public final class Timeline {
         Recipe recipe = recipe(object, until, time, includesFile);
         boolean hasNoSavedState = !recipe.hasCheckpoint() && recipe.base().packed() == null;
         // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
-        // removed.
+        // removed. This test applies only to a store that has been compacted.
         return hasNoSavedState && mayBePruned(until, time) && packs.isAny() ? recipe.unknown() : recipe;
     }
 

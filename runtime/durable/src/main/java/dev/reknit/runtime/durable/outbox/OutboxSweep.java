@@ -44,19 +44,23 @@ public final class OutboxSweep {
 
     private final ObjectHome home;
     private final Environment environment;
+    /** The classes of the exceptions that were reported; each is reported once. */
     private final Set<Class<?>> reportedFailures = new HashSet<>();
+
     private final DurableClass type;
+    /** Loads the object with a key. */
     private final Function<String, @Nullable Object> loader;
+
     private final List<ObjectContext> delivering = new ArrayList<>();
 
     /** The key after which the next page begins; null at the start of a pass. */
     private @Nullable String lastKeyOfPage;
 
     /** The keys of the objects that failed to load in this pass; at most one page of keys. */
-    private final List<String> failed = new ArrayList<>();
+    private final List<String> failedKeys = new ArrayList<>();
 
     /** The keys to retry in the next pass; empty if the next pass searches the store instead. */
-    private List<String> retries = List.of();
+    private List<String> keysToRetry = List.of();
 
     @GuardedBy("this")
     private @Nullable Cancellable timer;
@@ -91,16 +95,16 @@ public final class OutboxSweep {
     /** Loads one page, and schedules the next run. If the page is postponed or the store fails, it is tried again. */
     private void run() {
         boolean hasMorePages = false;
-        boolean repeats = true;
+        boolean runsAgain = true; // These two values stay if the page is postponed, or the store fails.
         try (Environment.Binding here = environment.bind()) {
             delivering.removeIf(this::isDone);
             if (delivering.size() < MAX_DELIVERING) {
                 boolean hasOtherWriters = home.hasOtherWriters();
-                List<String> keys = retries.isEmpty() ? candidates() : retries;
+                List<String> keys = keysToRetry.isEmpty() ? candidates() : keysToRetry;
                 keys.forEach(this::load);
                 hasMorePages = keys.size() == PAGE;
                 lastKeyOfPage = hasMorePages ? keys.get(PAGE - 1) : null;
-                repeats = hasMorePages || hasOtherWriters || !failed.isEmpty();
+                runsAgain = hasMorePages || hasOtherWriters || !failedKeys.isEmpty();
                 if (!hasMorePages) {
                     endPass(hasOtherWriters);
                 }
@@ -108,7 +112,7 @@ public final class OutboxSweep {
         } catch (StoreException unavailable) {
             // The store reports its outage.
         } finally {
-            if (repeats) {
+            if (runsAgain) {
                 schedule(hasMorePages ? PAGE_PAUSE_NANOS : PAUSE_NANOS);
             } else {
                 delivering.clear();
@@ -121,9 +125,9 @@ public final class OutboxSweep {
      * add messages, or if the list of failures may be incomplete.
      */
     private void endPass(boolean hasOtherWriters) {
-        boolean mayLackFailures = failed.size() == PAGE;
-        retries = hasOtherWriters || mayLackFailures ? List.of() : List.copyOf(failed);
-        failed.clear();
+        boolean mayLackFailures = failedKeys.size() == PAGE;
+        keysToRetry = hasOtherWriters || mayLackFailures ? List.of() : List.copyOf(failedKeys);
+        failedKeys.clear();
     }
 
     /** Returns the next page of keys. A class without keys has one object, for which a dummy key stands. */
@@ -131,10 +135,10 @@ public final class OutboxSweep {
         return type.key() == null ? List.of("") : home.undelivered(type, lastKeyOfPage, PAGE);
     }
 
-    private boolean isDone(ObjectContext durable) {
-        Object object = durable.object();
+    private boolean isDone(ObjectContext context) {
+        Object object = context.object();
         return object == null
-                || durable.state() == ObjectState.CLOSED
+                || context.state() == ObjectState.CLOSED
                 || !OutboxFields.of(type).hasMessages(object);
     }
 
@@ -149,7 +153,8 @@ public final class OutboxSweep {
                 ObjectContext loaded =
                         Objects.requireNonNull(DurableObject.of(object)).context();
                 if (loaded.isMovable()) {
-                    // No process owns the object, so a delivery starts only if the shared store grants it.
+                    // Every process may have a copy of this object. Resuming asks the shared store for the right to
+                    // deliver, and the object does not count towards MAX_DELIVERING.
                     Delivery.opened(loaded).forEach(Delivery::resume);
                 } else {
                     delivering.add(loaded);
@@ -167,8 +172,8 @@ public final class OutboxSweep {
     }
 
     private void retryLater(String key) {
-        if (failed.size() < PAGE) {
-            failed.add(key);
+        if (failedKeys.size() < PAGE) {
+            failedKeys.add(key);
         }
     }
 }

@@ -14,13 +14,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PackCursor {
     private final List<PackHead> heads = new ArrayList<>();
-    private final @Nullable Consumer<String> skipped;
+    /** Receives the key range of each damaged block; null if damage throws instead. */
+    private final @Nullable Consumer<String> onSkippedRange;
 
     /** The next entry of one pack. */
     private final class PackHead {
         private final Pack pack;
+        /** The number of the block that was read last; -1 before the first. */
         private int blockNumber = -1;
+
         private PackBlock block = new PackBlock(PackEntry.EMPTY);
+        /** The next entry, if it has been read. Setting it to null consumes it. */
         private @Nullable PackEntry entry;
 
         PackHead(Pack pack) {
@@ -46,10 +50,10 @@ public final class PackCursor {
             try {
                 block = pack.block(++blockNumber);
             } catch (StoreCorruptException damaged) {
-                if (skipped == null) {
+                if (onSkippedRange == null) {
                     throw damaged;
                 }
-                skipped.accept("from " + index.first(blockNumber)
+                onSkippedRange.accept("from " + index.first(blockNumber)
                         + (blockNumber + 1 < index.blocks() ? " to before " + index.first(blockNumber + 1) : " on"));
             }
             return true;
@@ -97,11 +101,12 @@ public final class PackCursor {
     }
 
     /**
-     * As the other constructor, but skips damaged blocks and reports their key ranges, unless {@code skipped} is null.
+     * As the other constructor, but skips damaged blocks and reports their key ranges, unless {@code onSkippedRange} is
+     * null.
      */
-    public PackCursor(List<Pack> packs, @Nullable Consumer<String> skipped) {
+    public PackCursor(List<Pack> packs, @Nullable Consumer<String> onSkippedRange) {
         packs.forEach(each -> heads.add(new PackHead(each)));
-        this.skipped = skipped;
+        this.onSkippedRange = onSkippedRange;
     }
 
     /** Skips the entries before an identity. */
@@ -136,9 +141,10 @@ public final class PackCursor {
      * entry is damaged or in other packs. An entry that a skipped block may supersede is left out.
      */
     public @Nullable PackEntry next() {
-        for (Identity least = least(); least != null; least = least()) {
+        for (Identity least = peekLeast(); least != null; least = peekLeast()) {
             PackEntry found = null;
-            boolean mayBeSuperseded = false; // The packs come newest first, so a loss affects only the later ones.
+            // The packs come newest first. Once one may have lost the entry, those of the older packs are ignored.
+            boolean mayBeSuperseded = false;
             for (PackHead each : heads) {
                 if (each.entry != null && each.entry.identity().equals(least)) {
                     if (!mayBeSuperseded) {
@@ -156,7 +162,8 @@ public final class PackCursor {
         return null;
     }
 
-    private @Nullable Identity least() {
+    /** Reads the next entry of each pack, and returns the least identity among them; null at the end. */
+    private @Nullable Identity peekLeast() {
         Identity least = null;
         for (PackHead each : heads) {
             PackEntry entry = each.peek();

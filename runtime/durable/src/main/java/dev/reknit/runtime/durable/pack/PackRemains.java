@@ -19,7 +19,9 @@ public final class PackRemains {
     private final String label;
     private final List<Supplier<PackBlock>> blocks = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
+    /** Null if the pack is missing, or was scanned without its index. */
     private @Nullable PackIndex index;
+    /** The number of entries: all that the pack's index lists, or without an index the intact ones. */
     private long entries;
 
     /** A range of keys, including {@code from} and excluding {@code before}. A null bound leaves that end open. */
@@ -74,13 +76,14 @@ public final class PackRemains {
     }
 
     /**
-     * Finds the intact blocks of a pack without using its index. The first item after a damaged range is skipped,
-     * because without an index it is indistinguishable from the end of a long block.
+     * Finds the intact blocks of a pack without using its index. A pack is a sequence of <i>items</i>, such as its
+     * head, its blocks and its end, each of which has one or more records. A block right after a damaged range is
+     * skipped, because the damage may have taken its first records.
      */
     private void scan(DirectAccess access, Snapshot snapshot) {
-        Identity last = null; // The last identity in an intact block.
-        boolean isInGap = true; // Whether blocks after that identity may be lost.
-        boolean isAtItemStart = false; // Whether the previous record was intact, and has ended an item.
+        Identity lastIntact = null; // The last identity in an intact block.
+        boolean mayHaveLostBlocks = true; // Whether blocks after that identity may be lost.
+        boolean followsIntactItem = false;
         long at = access.findRecord(snapshot, 0);
         while (at >= 0 && at < snapshot.bytes()) {
             long offset = at;
@@ -89,35 +92,36 @@ public final class PackRemains {
                 item = Pack.read(access, snapshot, offset);
             } catch (StoreCorruptException damaged) {
                 at = access.findRecord(snapshot, offset + 1);
-                isInGap = true;
-                isAtItemStart = false;
+                mayHaveLostBlocks = true;
+                followsIntactItem = false;
                 continue;
             }
-            if (item.type() == Pack.END && !isInGap) {
+            if (item.type() == Pack.END && !mayHaveLostBlocks) {
                 return;
             }
-            if (item.type() == Pack.BLOCK && isAtItemStart) {
+            if (item.type() == Pack.BLOCK && followsIntactItem) {
                 blocks.add(
                         () -> new PackBlock(Pack.read(access, snapshot, offset).data()));
-                last = noteBlock(new PackBlock(item.data()), last, isInGap);
-                isInGap = false;
+                lastIntact = noteBlock(new PackBlock(item.data()), lastIntact, mayHaveLostBlocks);
+                mayHaveLostBlocks = false;
             }
             if (item.type() == Pack.HEAD) {
-                isInGap = false; // No block precedes the head, so none is lost yet.
+                mayHaveLostBlocks = false; // No block precedes the head, so none is lost yet.
             }
-            isAtItemStart = true;
+            followsIntactItem = true;
             at = item.next();
         }
-        addGap(last, null);
+        addGap(lastIntact, null); // The end of the pack is lost, or follows a loss.
     }
 
     /** Counts the entries of a block, notes the gap before it if there is one, and returns its last identity. */
     private Identity noteBlock(PackBlock block, @Nullable Identity previous, boolean endsGap) {
-        Identity last = Objects.requireNonNull(block.next()).identity();
+        Identity first = Objects.requireNonNull(block.next()).identity();
         if (endsGap) {
-            addGap(previous, last);
+            addGap(previous, first);
         }
         entries++;
+        Identity last = first;
         for (PackEntry each = block.next(); each != null; each = block.next()) {
             last = each.identity();
             entries++;
@@ -127,8 +131,8 @@ public final class PackRemains {
 
     /** Adds a gap, and merges it with the previous one if they adjoin. */
     private void addGap(@Nullable Identity from, @Nullable Identity before) {
-        boolean continues = !gaps.isEmpty() && Objects.equals(gaps.get(gaps.size() - 1).before, from);
-        gaps.add(new Gap(continues ? gaps.remove(gaps.size() - 1).from : from, before));
+        boolean adjoins = !gaps.isEmpty() && Objects.equals(gaps.get(gaps.size() - 1).before, from);
+        gaps.add(new Gap(adjoins ? gaps.remove(gaps.size() - 1).from : from, before));
     }
 
     /** Returns whether an unreadable part may have had an entry of an object. */

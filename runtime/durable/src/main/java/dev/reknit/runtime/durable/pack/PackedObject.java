@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * checkpoint file. It then applies the {@code records}, and finally the journal after the packs.
  *
  * @param number the object's id in the journal, which is the position of the record that created it
- * @param floor the position up to which records were discarded; an older checkpoint file cannot be brought up to date
- * @param file the number up to which checkpoint files are superseded by the image, or are invalid
+ * @param floor the position up to which records were discarded; an older checkpoint file cannot be brought up to date.
+ *     {@link #CONTINUES} for a continuation
+ * @param file the file number up to which checkpoint files are superseded by the image, or are invalid
  * @param last the position of the object's last compacted record
  * @param millis the time of the object's last compacted change, in ms since 1970-01-01T00:00Z
  * @param lastUnit the position of the last atomic call that the object shared with another object or store; 0 for none
@@ -105,7 +106,7 @@ public record PackedObject(
     }
 
     /** Returns whether recovery can start from a checkpoint file. */
-    public boolean continues(Snapshot checkpoint) {
+    public boolean acceptsFile(Snapshot checkpoint) {
         return checkpoint.position() >= floor && checkpoint.number() > file;
     }
 

@@ -37,7 +37,10 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         return entry == null ? null : entry.decode();
     }
 
-    /** Returns the newest entry of an object, joined with the older ones that it continues; null if there is none. */
+    /**
+     * Returns the newest entry of an object, or null. A <i>continuation</i>, an entry that only adds records, is joined
+     * with the older ones.
+     */
     public @Nullable PackEntry entry(Identity identity) {
         PackEntry found = null;
         for (Pack each : all) {
@@ -83,11 +86,11 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         List<Identity> found = new ArrayList<>();
         for (Pack pack : all) {
             PackIndex index = pack.index();
-            int end = found.size() + limit; // The limit applies to each pack.
+            int sizeLimit = found.size() + limit; // The limit applies to each pack, and is tested between blocks.
             // Read from the block of the previous object on, until the blocks begin with a later name.
             for (int i = Math.max(0, index.blockOf(previous));
                     i < index.blocks()
-                            && found.size() < end
+                            && found.size() < sizeLimit
                             && index.first(i).name().compareTo(previous.name()) <= 0;
                     i++) {
                 if (index.mayHaveMessages(i)) {
@@ -98,24 +101,24 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         return found;
     }
 
-    private void addWithMessages(Pack pack, int number, Identity previous, List<Identity> to) {
+    private void addWithMessages(Pack pack, int blockNumber, Identity previous, List<Identity> to) {
         PackBlock block;
         try {
-            block = pack.block(number);
+            block = pack.block(blockNumber);
         } catch (StoreCorruptException damaged) {
             return; // The objects in this block cannot be loaded, and must not hold up the messages of the others.
         }
         for (PackEntry each = block.next(); each != null; each = block.next()) {
-            // This entry may be superseded, so the object's effective entry is tested too.
+            // A newer pack may supersede this entry, so the object's newest entry is tested too.
             if (each.mayHaveMessages()
                     && Identity.ORDER.compare(each.identity(), previous) > 0
-                    && mayHaveMessages(each.identity())) {
+                    && newestMayHaveMessages(each.identity())) {
                 to.add(each.identity());
             }
         }
     }
 
-    private boolean mayHaveMessages(Identity identity) {
+    private boolean newestMayHaveMessages(Identity identity) {
         try {
             return Objects.requireNonNull(entry(identity)).mayHaveMessages();
         } catch (StoreCorruptException damaged) {
@@ -123,7 +126,10 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         }
     }
 
-    /** Returns the objects that were live at the compaction, by the ids with which later records refer to them. */
+    /**
+     * Returns the identities of the objects that were in use at the compaction, by the ids with which later records
+     * refer to them.
+     */
     public Map<Long, Identity> names(Store store) {
         if (all.isEmpty()) {
             return Map.of();

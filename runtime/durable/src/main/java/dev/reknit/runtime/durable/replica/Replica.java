@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica's <i>place</i> is the {@link DurableObject} that it currently occupies. Only the primary's place writes
  * to the store, and a failover swaps the places of two replicas.
+ *
+ * <p>A standby gets in sync in one of three ways: {@link #beginInSync} keeps its initial state, {@link #load} copies
+ * that of another replica, and {@link #recoverFromStore} recovers it. A warm standby prepares the last by {@link
+ * #loadCheckpoint}.
  */
 public final class Replica {
     private static final int MAX_ATTEMPTS = 3;
@@ -55,7 +59,7 @@ public final class Replica {
         return Objects.requireNonNull(place);
     }
 
-    void place(DurableObject taken) {
+    void occupy(DurableObject taken) {
         place = taken;
     }
 
@@ -115,7 +119,7 @@ public final class Replica {
      *
      * @return how many calls were replayed
      */
-    long restore(StateImage initialState) {
+    long recoverFromStore(StateImage initialState) {
         long[] replayed = {0};
         apart(() -> {
             inSync = false;
@@ -138,13 +142,19 @@ public final class Replica {
                 return loaded.replay().entries();
             } catch (RuntimeException failure) {
                 recovery = null;
-                if (attempt == MAX_ATTEMPTS || (failure instanceof ReplayException && failure.getCause() != null)) {
+                if (attempt == MAX_ATTEMPTS || isFailureOfCall(failure)) {
                     throw failure;
                 }
             }
         }
     }
 
+    /** Returns whether a replayed call has thrown or cannot be decoded, which deleted files do not explain. */
+    private static boolean isFailureOfCall(RuntimeException failure) {
+        return failure instanceof ReplayException && failure.getCause() != null;
+    }
+
+    /** Replaces the state by an image, and forgets all that was known about the former state. */
     private @Nullable Object[] fill(StateImage image) {
         recovery = null;
         isTracked = false;

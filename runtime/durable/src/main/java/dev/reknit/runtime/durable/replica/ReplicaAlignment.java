@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A hot standby that is merely behind copies the primary, in {@link #synchronizeStandbys} before the call. The store
  * is preferred when the primary's state is suspect: in {@link #prepare} after it has failed, and when voting replicas
- * differ.
+ * differ. The pool <i>ejects</i> replicas that keep failing; the others are <i>fit</i>.
  */
 final class ReplicaAlignment {
     private final ReplicaSet replicas;
     private final DurableObject durable;
     private final UndoLog log;
-    private final boolean journaled;
+    private final boolean isJournaled;
 
     /** Whether the call is nested in another, which may roll back its changes. */
-    private final boolean enclosed;
+    private final boolean isEnclosed;
 
     /** Where a standby got the state from. */
     record Source(String name, long replayed) {
@@ -34,12 +34,12 @@ final class ReplicaAlignment {
         static final Source PRIMARY = new Source("the primary", 0);
     }
 
-    ReplicaAlignment(ReplicaSet replicas, UndoLog log, boolean journaled) {
+    ReplicaAlignment(ReplicaSet replicas, UndoLog log, boolean isJournaled) {
         this.replicas = replicas;
         this.durable = replicas.durable();
         this.log = log;
-        this.journaled = journaled;
-        this.enclosed = log.depth() > 1 || log.unit() != null;
+        this.isJournaled = isJournaled;
+        this.isEnclosed = log.depth() > 1 || log.unit() != null;
     }
 
     /**
@@ -57,7 +57,7 @@ final class ReplicaAlignment {
         for (Replica each : wanted) {
             if (isCopyAffordable && !each.isInSync()) {
                 try {
-                    align(each);
+                    resynchronize(each);
                 } catch (RuntimeException failure) {
                     round.failed(each.number(), failure);
                 }
@@ -69,27 +69,27 @@ final class ReplicaAlignment {
 
     /**
      * Copies the primary's state to a standby that is behind. If the states of the voting replicas differ, none is
-     * trusted, and the standby loads the state from the store, unless the primary has changes that may still be rolled
-     * back.
+     * trusted, and the store is preferred. But if the primary has changes that may still be rolled back, it is copied
+     * even then.
      */
-    private void align(Replica behind) {
+    private void resynchronize(Replica behind) {
         Environment environment = replicas.environment();
         long began = environment.clock().nanoTime();
         logUnsavedChanges();
         // The standby gets all changes so far, so they no longer count as a divergence of the primary.
         durable.unsaved().markInSync();
-        if (enclosed) {
+        if (isEnclosed) {
             // The enclosing call may still roll back changes that the standby has copied.
             log.afterwards(() -> durable.unsaved().drift().markDiverged());
         }
-        StateImage image = replicas.image(replicas.primary());
+        StateImage image = replicas.takeImage(replicas.primary());
         boolean disputed = replicas.votes()
                 && replicas.standbys().stream()
-                        .anyMatch(
-                                each -> each.isInSync() && !replicas.image(each).isSame(image));
+                        .anyMatch(each ->
+                                each.isInSync() && !replicas.takeImage(each).isSame(image));
         Source source = Source.PRIMARY;
         if (disputed && !primaryMayRollBack()) {
-            source = restore(behind);
+            source = loadFromStoreOrPrimary(behind);
         } else {
             behind.load(image);
         }
@@ -103,25 +103,28 @@ final class ReplicaAlignment {
 
     /** Prepares a standby to replace the primary. Requires that {@link #primaryMayRollBack} is false. */
     Source prepare(Replica standby) {
-        return replicas.isHot() && standby.isInSync() ? Source.OWN : restore(standby);
+        return replicas.isHot() && standby.isInSync() ? Source.OWN : loadFromStoreOrPrimary(standby);
     }
 
     /** Loads a standby from the store if that has all changes of the primary, and otherwise from the primary. */
-    private Source restore(Replica standby) {
+    private Source loadFromStoreOrPrimary(Replica standby) {
         logUnsavedChanges();
         // The changes of an enclosing call are known to be in the journal only if this call is journaled.
         if (durable.store().storage().failure() == null
                 && !durable.unsaved().pending().hasUnlogged()
-                && (journaled || !enclosed)) {
-            return new Source("the store", standby.restore(replicas.initialState()));
+                && (isJournaled || !isEnclosed)) {
+            return new Source("the store", standby.recoverFromStore(replicas.initialState()));
         }
-        standby.load(replicas.image(replicas.primary()));
+        standby.load(replicas.takeImage(replicas.primary()));
         return Source.PRIMARY;
     }
 
-    /** Writes the primary's unsaved changes to the journal. A journaled call has already done so at its start. */
+    /**
+     * Writes the primary's unsaved changes to the journal. A journaled call has already done so at its start. Within an
+     * enclosing call, nothing is written.
+     */
     private void logUnsavedChanges() {
-        if (!journaled && !enclosed && durable.store().storage().failure() == null) {
+        if (!isJournaled && !isEnclosed && durable.store().storage().failure() == null) {
             durable.calls().beforeCall(log, log.mark());
         }
     }
@@ -131,6 +134,7 @@ final class ReplicaAlignment {
      * a rollback would be impossible in a successor of the primary.
      */
     boolean primaryMayRollBack() {
+        // The change may be that of a call within one on another object, of this atomic call, or in the undo log.
         return !durable.context().isSettled()
                 || (log.unit() != null && log.unit() == replicas.changedBy())
                 || hasChanged(/* from= */ 0, /* ofPrimary= */ true);
@@ -147,7 +151,7 @@ final class ReplicaAlignment {
         log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
-                Keeper keeper = Keeper.of(object);
+                Keeper keeper = Keeper.of(object); // Identifies the durable object of which this is a part.
                 if (keeper != null) {
                     boolean isOfPrimary = keeper == durable.unsaved().table().keeper();
                     found[0] |= isOfPrimary == ofPrimary;

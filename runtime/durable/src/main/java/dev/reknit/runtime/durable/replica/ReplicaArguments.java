@@ -93,7 +93,7 @@ final class ReplicaArguments {
         for (int i = 0; i < withParts.length; i++) {
             withParts[i] = refersToPart(given[i]) ? given[i] : null;
         }
-        @Nullable Object[] moved = standby.load(replicas.image(replicas.primary(), withParts));
+        @Nullable Object[] moved = standby.load(replicas.takeImage(replicas.primary(), withParts));
         for (int i = 0; i < moved.length; i++) {
             moved[i] = withParts[i] == null ? given[i] : moved[i];
         }

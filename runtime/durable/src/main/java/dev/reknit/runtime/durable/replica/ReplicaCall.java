@@ -99,7 +99,7 @@ final class ReplicaCall {
     Object run() throws Throwable {
         ReplicaAttempt answer = replicas.isHot() ? runOnAll() : failOver(runOnPrimary());
         if (answer.keepsChanges() && hasWritten()) {
-            replicas.changedBy(log.unit());
+            replicas.noteChangedBy(log.unit());
         }
         if (answer.failure() != null) {
             throw answer.failure();
@@ -224,7 +224,9 @@ final class ReplicaCall {
                 failures.addNotReady(each, notReady);
             }
         }
-        durable.journal().cut(); // Standbys that have read the journal this far can continue from here.
+        // Make the next command declare the object again, so that standbys that have read the journal this far can
+        // continue from there.
+        durable.journal().cut();
         return failures.commonFailure();
     }
 
@@ -337,9 +339,9 @@ final class ReplicaCall {
                 ofPrimary.end();
                 return ofPrimary;
             }
-            BitSet majority = poll.take(ofPrimary);
+            BitSet majority = poll.take(ofPrimary); // Runs the voters, and ends all attempts.
             if (majority.get(ofPrimary.replica().number())) {
-                poll.judge();
+                poll.judge(); // Reports the vote, and marks the outvoted standbys as behind.
                 if (ofPrimary.keepsChanges()) {
                     recordRepetition(poll.voters());
                 }
@@ -374,7 +376,7 @@ final class ReplicaCall {
                     outvoted.result());
         }
         long began = now();
-        poll.judge();
+        poll.judge(); // Afterwards, only the voters of the majority are in sync.
         Replica next =
                 poll.voters().stream().filter(Replica::isInSync).findFirst().orElseThrow();
         if (copies.hasParts()) {
@@ -396,7 +398,7 @@ final class ReplicaCall {
     private ReplicaPoll preparePoll(ReplicaArguments copies, boolean ejectedToo) {
         List<Replica> voters = alignment.synchronizeStandbys(round, ejectedToo);
         // If arguments are parts of the state, each voter loads the primary's state, and gets its own such parts.
-        StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
+        StateImage image = copies.hasParts() ? replicas.takeImage(replicas.primary(), arguments) : null;
         return new ReplicaPoll(this, voters, copies, image);
     }
 
@@ -462,7 +464,7 @@ final class ReplicaCall {
     /** Notes that the followers have repeated the call, and marks the other standbys as behind. */
     private void recordRepetition(List<Replica> followers) {
         if (!hasWritten() && !inputs.isJournaled()) {
-            return;
+            return; // A mere read leaves all standbys as they were.
         }
         for (Replica each : replicas.standbys()) {
             if (!followers.contains(each)) {

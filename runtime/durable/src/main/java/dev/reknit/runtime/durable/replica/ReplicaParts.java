@@ -29,7 +29,15 @@ final class ReplicaParts implements ObjectTable.Listener {
 
     private final Object self;
     private final Identity identity;
+    /**
+     * Numbers the objects of the state, the <i>parts</i>. Its <i>keeper</i> watches them, and reports to {@link
+     * #written}.
+     */
     private final ObjectTable table = new ObjectTable(this);
+    /**
+     * Hashes the effects of calls, for comparison among the members. It identifies each part by a <i>label</i>, which
+     * is saved with the state.
+     */
     private final EffectFingerprints fingerprints;
 
     /**
@@ -107,18 +115,21 @@ final class ReplicaParts implements ObjectTable.Listener {
 
     /**
      * Returns whether a method that is not journaled has changed the state, rather than only its arguments or new
-     * objects. The change is then rolled back.
+     * objects. The caller then rolls the change back, which this method announces to the fingerprints.
      */
-    boolean isChanged(UndoLog log, int from) {
-        boolean any = WrittenObjects.since(log, from).stream().anyMatch(this::isPart);
+    boolean detectChange(UndoLog log, int from) {
+        boolean any = WrittenObjects.since(log, from).stream().anyMatch(this::lookUpPart);
         if (any) {
             fingerprints.rolledBack();
         }
         return any;
     }
 
-    /** Returns whether an object is a part. If it has no mark, the table is first updated with the new parts. */
-    private boolean isPart(Object object) {
+    /**
+     * Returns whether an object is a part. A woven object has a <i>mark</i> that names its keeper. Any other is known
+     * only to the table, which is therefore first updated with the new parts.
+     */
+    private boolean lookUpPart(Object object) {
         // The undo log passes an Undo in place of an object that it cannot identify, which may be a part.
         if (object == self || object instanceof Undo) {
             return true;
@@ -148,8 +159,9 @@ final class ReplicaParts implements ObjectTable.Listener {
 
     /**
      * Called on the writing thread, after a part was written outside of this object's scopes. A write by the holder of
-     * the object's lock is accepted. Any other write spoils the instance. It also throws, unless the thread is in a
-     * scope on another object, or is rolling one back; the reload then discards the write without an exception.
+     * the object's lock, as when it loads a state, is accepted. Any other write spoils the instance. It also throws,
+     * unless the thread is in a scope on another object, or is rolling one back; the reload then discards the write
+     * without an exception.
      */
     @Override
     public void written(Object object) {

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * journal and the checkpoint triggers, which the primary occupies and the proxy shares. So policies, lock and journal
  * act once for each call, on the proxy, and a {@link ReplicaCall} delegates only the body: nothing is written before
  * the replicas have decided. Each standby has a place that never writes. At a failover two replicas swap places, and
- * the journal continues.
+ * the journal continues. {@code replica.apart(task)} runs a task under the lock of the replica's place, and outside of
+ * the caller's scope.
  *
  * <p>Hot standbys are replicated state machines [1]; warm and cold ones are backups that recovery brings up to date
  * [2]. A hot one falls behind when it fails, or when the primary changes in a way that cannot be repeated. It then gets
@@ -60,7 +61,7 @@ public final class ReplicaSet implements ObjectExtension {
     private final Object front;
     private final List<Replica> all;
     /** Whether the standbys are hot, warm or cold. */
-    private final Standby standby;
+    private final Standby standbyKind;
 
     private final boolean votes;
     private final ReplicaPool pool;
@@ -77,19 +78,25 @@ public final class ReplicaSet implements ObjectExtension {
 
     private @Nullable ValueCopier copier;
 
-    /** The running call. */
-    private @Nullable ReplicaCall running;
+    /** Null between calls. */
+    private @Nullable ReplicaCall runningCall;
 
-    /** The last atomic unit that has changed the primary. While that unit runs, the primary cannot be replaced. */
+    /**
+     * The last atomic call that has changed the primary, as {@link ReplicaCall} notes it. While that call runs, {@link
+     * ReplicaAlignment} prevents a failover.
+     */
     private @Nullable HeldLocks changedBy;
 
-    /** The part of the last copy's cost that later calls have not amortized yet. */
+    /**
+     * The part of the last copy's cost that later calls have not amortized yet. {@link #takeImage} sets it, and each
+     * call lowers it.
+     */
     private long unamortizedBytes;
 
     public ReplicaSet(Object front, List<Replica> all, Redundant annotation, ReplicaPool pool) {
         this.front = front;
         this.all = all;
-        this.standby = annotation.standby();
+        this.standbyKind = annotation.standby();
         this.votes = annotation.strategy() == Strategy.VOTE;
         this.pool = pool;
         this.primary = all.get(0);
@@ -105,11 +112,11 @@ public final class ReplicaSet implements ObjectExtension {
         ((Tracked) front).reknit$lock(lock);
         durable.context().replicatedBehind(this::front);
         durable.context().extend(this);
-        primary.place(durable);
+        primary.occupy(durable);
         copier = new ValueCopier(durable.context().types());
-        initialState = image(primary);
+        initialState = takeImage(primary);
         for (Replica each : standbys()) {
-            each.place(standbyOf(durable, each.self()));
+            each.occupy(newStandbyPlace(durable, each.self()));
             each.apart(() -> ensureOwnState(each));
         }
     }
@@ -120,7 +127,7 @@ public final class ReplicaSet implements ObjectExtension {
         return durable == null ? null : durable.context().extension(ReplicaSet.class);
     }
 
-    private static DurableObject standbyOf(DurableObject primary, Object replica) {
+    private static DurableObject newStandbyPlace(DurableObject primary, Object replica) {
         ObjectContext context = primary.context();
         DurableObject standby = new DurableObject(
                 new NewObject(replica, context.type(), context.identity()),
@@ -134,7 +141,8 @@ public final class ReplicaSet implements ObjectExtension {
     /** Gives a standby its own copy of the initial state, unless it has an equal one that shares no mutable object. */
     private void ensureOwnState(Replica replica) {
         StateTypes types = durable().context().types();
-        if (image(replica).isSame(initialState()) && StateImage.shared(primary.self(), replica.self(), types) == null) {
+        if (takeImage(replica).isSame(initialState())
+                && StateImage.shared(primary.self(), replica.self(), types) == null) {
             return;
         }
         initialState().fill(replica.self());
@@ -157,7 +165,7 @@ public final class ReplicaSet implements ObjectExtension {
         loadWarmStandbys();
         if (isHot()) {
             // The standbys still have the initial state, so they need a copy only if the primary has another.
-            StateImage image = wasLoaded || durable().unsaved().hasDiverged() ? image(primary) : null;
+            StateImage image = wasLoaded || durable().unsaved().hasDiverged() ? takeImage(primary) : null;
             durable().unsaved().markInSync();
             for (Replica each : standbys()) {
                 if (image == null) {
@@ -179,7 +187,7 @@ public final class ReplicaSet implements ObjectExtension {
      * the checkpoint.
      */
     public void loadWarmStandbys() {
-        if (standby != Standby.WARM) {
+        if (standbyKind != Standby.WARM) {
             return;
         }
         for (int i = 0; i < all.size(); i++) {
@@ -241,21 +249,23 @@ public final class ReplicaSet implements ObjectExtension {
 
     private @Nullable Object callInScope(ReplicaMethod method, @Nullable Object[] arguments, @Nullable UndoLog log)
             throws Throwable {
+        // Only the primary runs a call that has no undo log, or that arrives while the object is not ready, as in
+        // recovery.
         if (log == null || durable().context().state() != ObjectState.READY) {
             return invoke(primary, method, arguments);
         }
         // A replica has called the proxy. Only the primary may, and its nested call is not replicated separately.
-        if (running != null) {
-            running.reentered();
+        if (runningCall != null) {
+            runningCall.reentered();
             return invoke(primary, method, arguments);
         }
         ReplicaCall call = new ReplicaCall(this, method, arguments, log);
-        running = call;
+        runningCall = call;
         unamortizedBytes -= COPIED_BYTES_PER_CALL;
         try {
             return call.run();
         } finally {
-            running = null;
+            runningCall = null;
         }
     }
 
@@ -275,10 +285,10 @@ public final class ReplicaSet implements ObjectExtension {
 
     /** Swaps the places of the primary and a standby. The caller holds the locks of both. */
     void exchange(Replica next) {
-        DurableObject first = primary.place();
-        first.exchange(next.place());
-        primary.place(next.place());
-        next.place(first);
+        DurableObject primaryPlace = primary.place();
+        primaryPlace.exchange(next.place());
+        primary.occupy(next.place());
+        next.occupy(primaryPlace);
         primary = next;
     }
 
@@ -304,8 +314,8 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /**
-     * Returns whether copying the state or replaying the journal is too expensive to try a call on an ejected replica,
-     * where it will probably fail.
+     * Returns whether copying the state or replaying the journal is expensive. A failover then skips the replicas that
+     * the pool has ejected for their failures, if a majority has already failed alike.
      */
     boolean isLarge() {
         return durable().unsaved().table().last()
@@ -323,7 +333,7 @@ public final class ReplicaSet implements ObjectExtension {
      * Returns a copy of the state of a replica, and of values that may refer to that state. Later calls have to
      * amortize this copy.
      */
-    StateImage image(Replica replica, @Nullable Object... values) {
+    StateImage takeImage(Replica replica, @Nullable Object... values) {
         StateImage[] taken = new StateImage[1];
         replica.apart(() -> taken[0] =
                 StateImage.of(replica.self(), replica.place().context().types(), values));
@@ -344,7 +354,7 @@ public final class ReplicaSet implements ObjectExtension {
         return changedBy;
     }
 
-    void changedBy(@Nullable HeldLocks unit) {
+    void noteChangedBy(@Nullable HeldLocks unit) {
         changedBy = unit;
     }
 
@@ -369,6 +379,7 @@ public final class ReplicaSet implements ObjectExtension {
         return all.size();
     }
 
+    /** Returns the primary's place, which is the one that the store knows. */
     DurableObject durable() {
         return primary.place();
     }
@@ -382,7 +393,7 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     boolean isHot() {
-        return standby == Standby.HOT;
+        return standbyKind == Standby.HOT;
     }
 
     boolean votes() {

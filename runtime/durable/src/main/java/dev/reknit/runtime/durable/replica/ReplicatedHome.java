@@ -60,10 +60,13 @@ public final class ReplicatedHome implements ObjectHome {
     /** Tries to free an identity from its <i>holder</i>, the instance that has joined the store under it. */
     private void freeIdentity(Identity identity) {
         Member member = identity.member();
-        if (!releaseOrReuseHolder(identity)) {
+        boolean isResolved = releaseOrReuseHolder(identity);
+        if (!isResolved) {
             store.vacate(member); // Lets the holder go if its object was removed, or if nothing else refers to it.
             // Runs the garbage collector, in case the holder is unreachable. If the holder stays, join() throws.
-            boolean unused = identity.key() != null && Collector.hasTaken(() -> store.replica(member) == null);
+            if (identity.key() != null) {
+                boolean unused = Collector.hasTaken(() -> store.replica(member) == null);
+            }
         }
     }
 

@@ -345,7 +345,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public boolean isChanged(UndoLog log, int from) {
-        return parts.isChanged(log, from);
+        return parts.detectChange(log, from);
     }
 
     @Override
@@ -399,11 +399,14 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         });
     }
 
-    /** Runs the calls of a task in one scope, which is rolled back unless the task returns true. */
+    /**
+     * Runs the calls of a task in one scope, which is rolled back unless the task returns true. The members compare
+     * such calls by fingerprints. They never advance the journal's hash of the calls, even if they commit.
+     */
     @Override
     public boolean tentatively(Predicate<ReplicatedStore.Trial> task) {
         return locked(() -> {
-            long replayHash = journal.hash();
+            long hashBefore = journal.hash();
             parts.fingerprints().begin();
             allowChanges();
             isExecuting = true;
@@ -412,7 +415,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             } finally {
                 isExecuting = false;
                 rejectChanges();
-                journal.hash(replayHash);
+                journal.hash(hashBefore);
             }
         });
     }
@@ -496,7 +499,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             parts.fingerprints().loadLabels(image.labels(), decoding);
-            calls.goOnFrom(image.hash()); // Continues with the replay hash of the loaded state.
+            calls.goOnFrom(image.hash()); // Gives the journal the loaded state's hash of the calls.
         });
     }
 

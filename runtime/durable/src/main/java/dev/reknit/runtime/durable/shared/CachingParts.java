@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class CachingParts implements Consumer<Object> {
     private final UnsavedState state;
     private final Object root;
-    private final Set<Object> saved = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> savedCachingParts = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private CachingParts(UnsavedState state, Object root) {
         this.state = state;
@@ -38,9 +38,11 @@ final class CachingParts implements Consumer<Object> {
      * a checkpoint file and a record of the whole state each drop the observer.
      */
     static CachingParts of(UnsavedState state, Object root) {
-        ForeignChanges records = ObjectCopy.foreignChanges(state);
-        CachingParts parts = records.observer() instanceof CachingParts known ? known : new CachingParts(state, root);
-        records.observe(parts);
+        // ForeignChanges passes each part that a record saves to its observer.
+        ForeignChanges foreignChanges = ObjectCopy.foreignChanges(state);
+        CachingParts parts =
+                foreignChanges.observer() instanceof CachingParts known ? known : new CachingParts(state, root);
+        foreignChanges.observe(parts);
         return parts;
     }
 
@@ -48,7 +50,7 @@ final class CachingParts implements Consumer<Object> {
     @Override
     public void accept(Object part) {
         if (isCaching(part)) {
-            saved.add(part);
+            savedCachingParts.add(part);
         }
     }
 
@@ -59,7 +61,7 @@ final class CachingParts implements Consumer<Object> {
     /** Visits each part at least once, including those that the open transaction has added. */
     void forEach(Consumer<Object> action) {
         ObjectTable table = state.table();
-        for (Object each : saved) {
+        for (Object each : savedCachingParts) {
             if (table.isSaved(each)) {
                 action.accept(each);
             }
@@ -77,7 +79,7 @@ final class CachingParts implements Consumer<Object> {
                 if (isCaching(next)) {
                     action.accept(next);
                 }
-                // A trial encoding lists the objects that a part refers to.
+                // Encode the part without writing anything, to list the objects that it refers to.
                 table.trial().forEachHeld(next, held -> {
                     if (!table.isSaved(held) && !InstanceLock.isDurable(held)) {
                         toVisit.add(held);

@@ -53,7 +53,7 @@ final class CommittedReads {
 
     private final VersionedStore store;
     private final Subject subject;
-    private final MovableObject owner;
+    private final MovableObject shared;
     private final Object self;
     private final ObjectCopy copy;
     private final InstanceLock lock;
@@ -82,10 +82,10 @@ final class CommittedReads {
      */
     private record FetchedVersion(Version version, Image known, long lookups) {}
 
-    CommittedReads(VersionedStore store, Subject subject, MovableObject owner, Object self, ObjectCopy copy) {
+    CommittedReads(VersionedStore store, Subject subject, MovableObject shared, Object self, ObjectCopy copy) {
         this.store = store;
         this.subject = subject;
-        this.owner = owner;
+        this.shared = shared;
         this.self = self;
         this.copy = copy;
         this.lock = copy.durable().lock();
@@ -131,10 +131,15 @@ final class CommittedReads {
                     }
                 }
                 repeats++;
-            } else if (repeats > MAX_REPEATS || !awaitLock(fetched.version)) {
-                return readSnapshot(getter, fetched);
-            } else if (!updateAndUnlock(fetched)) {
-                fetched = null; // Read the version again.
+            } else {
+                boolean hasLock = repeats <= MAX_REPEATS && awaitLock(fetched.version);
+                if (!hasLock) {
+                    return readSnapshot(getter, fetched);
+                }
+                boolean isCurrent = updateAndUnlock(fetched);
+                if (!isCurrent) {
+                    fetched = null; // Read the version again.
+                }
             }
         }
         return runOnEnded(getter);
@@ -147,8 +152,9 @@ final class CommittedReads {
     }
 
     /**
-     * Runs a getter on the live object, even during a call, but not while the object catches up or is reloaded. Each
-     * pass runs the getter if the copy is current enough, and otherwise tries to update the copy.
+     * Reads a result that is no value, and so may be a part. Runs the getter on the live object, even during a call,
+     * but not while the object catches up or is reloaded. Each pass runs the getter if the copy is current enough, and
+     * otherwise tries to update the copy.
      */
     private @Nullable Object readPart(Getter getter, FetchedVersion first) throws Throwable {
         long began = System.nanoTime();
@@ -167,7 +173,8 @@ final class CommittedReads {
                     }
                 }
             } else if (tryLock(lock, WAIT_NANOS)) {
-                if (!updateAndUnlock(fetched)) {
+                boolean isCurrent = updateAndUnlock(fetched);
+                if (!isCurrent) {
                     fetched = readVersion();
                 }
             } else if (System.nanoTime() - began > store.timeoutNanos() + READER_WAIT_NANOS) {
@@ -287,7 +294,7 @@ final class CommittedReads {
         } else if (!wasReloaded) {
             // The version is not readable: its files do not fit into memory, and must not change while they are read.
             // An empty task under the row lock updates the copy.
-            owner.locked(() -> true);
+            shared.locked(() -> true);
         }
         return isCurrent;
     }

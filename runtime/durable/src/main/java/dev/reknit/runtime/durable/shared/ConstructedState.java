@@ -61,14 +61,14 @@ final class ConstructedState {
     private final Map<Object, List<Slot>> slots = new IdentityHashMap<>(1);
 
     /** The slots of the object and its kept parts that may be caches. Each call captures their current values. */
-    private final List<Slot> captured = new ArrayList<>(0);
+    private final List<Slot> capturedSlots = new ArrayList<>(0);
 
     /** Whether the constructor has returned, and the factory has not. */
     @GuardedBy("this")
     private boolean isInFactory;
 
     /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */
-    private final @Nullable StateImage image;
+    private final @Nullable StateImage constructedImage;
 
     /** One field of one object, with its constructed value. */
     private static final class Slot {
@@ -78,7 +78,7 @@ final class ConstructedState {
         private @Nullable Object initial;
 
         /** The value immediately after the first recovery, until the factory has returned. */
-        private @Nullable Object recovered;
+        private @Nullable Object afterRecovery;
 
         Slot(Field field, Object holder) {
             this.field = field;
@@ -87,15 +87,15 @@ final class ConstructedState {
         }
 
         void noteRecovered() {
-            recovered = Instances.get(field, holder);
+            afterRecovery = Instances.get(field, holder);
         }
 
         void keepInjected() {
             Object now = Instances.get(field, holder);
-            if (field.getType().isPrimitive() ? !Objects.equals(now, recovered) : now != recovered) {
+            if (field.getType().isPrimitive() ? !Objects.equals(now, afterRecovery) : now != afterRecovery) {
                 initial = now;
             }
-            recovered = null;
+            afterRecovery = null;
         }
 
         void reset() {
@@ -125,11 +125,11 @@ final class ConstructedState {
         }
         if (!slots.isEmpty()) {
             for (Object part : keptParts()) {
-                captured.addAll(slots.getOrDefault(part, List.of()));
+                capturedSlots.addAll(slots.getOrDefault(part, List.of()));
             }
-            captured.removeIf(each -> !UnsavedFields.mayBeCache(each.field));
+            capturedSlots.removeIf(each -> !UnsavedFields.mayBeCache(each.field));
         }
-        this.image = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
+        this.constructedImage = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
     }
 
     synchronized void constructorReturned() {
@@ -159,8 +159,8 @@ final class ConstructedState {
     void resetForReload() {
         resetToConstructed(self, any -> true);
         keptParts().forEach(each -> resetToConstructed(each, UnsavedFields::mayBeCache));
-        if (image != null) {
-            image.fill(self);
+        if (constructedImage != null) {
+            constructedImage.fill(self);
         }
     }
 
@@ -183,14 +183,16 @@ final class ConstructedState {
 
     // ---- after a rollback
 
-    /** Returns a task that gives the {@link #captured} fields their current values again; null if there are none. */
+    /**
+     * Returns a task that gives the {@link #capturedSlots} their current values again; null if there are none.
+     */
     @Nullable
     Runnable captureCaches() {
-        if (captured.isEmpty()) {
+        if (capturedSlots.isEmpty()) {
             return null;
         }
         List<ValueBeforeCall> values =
-                captured.stream().map(ValueBeforeCall::of).toList();
+                capturedSlots.stream().map(ValueBeforeCall::of).toList();
         return () -> values.forEach(ValueBeforeCall::restore);
     }
 
@@ -227,7 +229,7 @@ final class ConstructedState {
                 hasAfterRecovery(self.getClass()) || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
         // The task of captureCaches restores the fields of these parts.
         Set<Object> capturedParts = Collections.newSetFromMap(new IdentityHashMap<>());
-        captured.forEach(each -> capturedParts.add(each.holder));
+        capturedSlots.forEach(each -> capturedParts.add(each.holder));
         forEachPartThatMayCache(state, part -> {
             UnsavedFields fields = UnsavedFields.of(part.getClass());
             if (!capturedParts.contains(part)) {

@@ -117,7 +117,7 @@ final class ObjectCopy {
     // ---- for results and rollbacks
 
     /** The collections over which callers may be iterating, and which an update must not change in place. */
-    private final ReturnedCollections returned;
+    private final ReturnedCollections returnedCollections;
 
     /** Whether a method has returned a collection of the state since the last update. */
     private volatile boolean hasExposedCollection;
@@ -149,7 +149,7 @@ final class ObjectCopy {
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
         this.constructed = new ConstructedState(durable, self);
-        this.returned = new ReturnedCollections(constructed::keptParts);
+        this.returnedCollections = new ReturnedCollections(constructed::keptParts);
         this.durable = durable;
         this.image = image;
         this.wasSaved = isSaved(durable);
@@ -204,7 +204,7 @@ final class ObjectCopy {
         if (hasExposedCollection) {
             hasExposedCollection = false;
             // A caller may be iterating over any collection numbered so far, so the update must change copies.
-            returned.upTo(durable.unsaved().table().last());
+            returnedCollections.upTo(durable.unsaved().table().last());
         }
         try (Environment.Binding here = home.environment().bind()) {
             UndoLog.apart(() -> catchUpOrReload(version));
@@ -216,7 +216,7 @@ final class ObjectCopy {
     }
 
     private void catchUpOrReload(Version version) {
-        if (catchUp(version)) {
+        if (tryCatchUp(version)) {
             reloadedWithoutNewFile = false;
             return;
         }
@@ -226,7 +226,7 @@ final class ObjectCopy {
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
-    private boolean catchUp(Version version) {
+    private boolean tryCatchUp(Version version) {
         if (!canApplyRecords()) {
             return false;
         }
@@ -261,7 +261,7 @@ final class ObjectCopy {
         if (!version.hasDeclarations(declarations())) {
             return false;
         }
-        foreignChanges().finish(returned);
+        foreignChanges().finish(returnedCollections);
         constructed.resetAfterCatchUp();
         extension.recovered(/* foundAny= */ true); // Notes which outboxes have messages now.
         return true;
@@ -284,7 +284,7 @@ final class ObjectCopy {
         if (record instanceof JournalRecord.Commit redo
                 && redo.commit().sections().size() == 1
                 && redo.commit().sections().get(0).object() == number) {
-            foreignChanges().apply(record.position(), redo.commit().sections().get(0), returned);
+            foreignChanges().apply(record.position(), redo.commit().sections().get(0), returnedCollections);
         } else if (!(record instanceof JournalRecord.Declared declared && declared.object() == number)) {
             throw new StateReadException("Only a recovery can read the record at position " + record.position());
         }
@@ -334,8 +334,8 @@ final class ObjectCopy {
 
             // Keep the live parts, unless the new image does not continue the history of the old one.
             if (next.follows(image)) {
-                replacedState =
-                        new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
+                replacedState = new Former(
+                        foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returnedCollections));
             }
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
@@ -368,8 +368,8 @@ final class ObjectCopy {
     }
 
     /**
-     * Brings the two flags up to date with the calls of this process. With a discarded image, the state may have
-     * changed, and it is unknown whether it was committed.
+     * Brings {@link #isPristine} and {@link #wasSaved} up to date with the calls of this process. With a discarded
+     * image, the state may have changed, and it is unknown whether it was committed.
      */
     private void noteOwnChanges(DurableObject former, boolean isImageIntact, boolean hasUnlogged) {
         if (former.checkpointer().isUsed() || hasUnlogged || !isImageIntact) {
@@ -434,7 +434,7 @@ final class ObjectCopy {
             state.share(former.parts);
         } else {
             state.share(null);
-            returned.upTo(0); // No live part is reused, so no caller has a collection of the new state.
+            returnedCollections.upTo(0); // No live part is reused, so no caller has a collection of the new state.
         }
     }
 
@@ -549,9 +549,9 @@ final class ObjectCopy {
         if (restoring == null) {
             return null;
         }
-        long held = changes();
+        long changesOfCall = changes();
         return () -> {
-            if (changes() == held) {
+            if (changes() == changesOfCall) {
                 restoring.run();
             }
         };
@@ -561,7 +561,7 @@ final class ObjectCopy {
     void rolledBack(boolean isIdle) {
         hasRolledBack = true;
         if (isIdle) {
-            boolean unused = resetCaches();
+            boolean unused = resetCaches(); // endCall tries again, and handles a failure.
         }
     }
 
@@ -570,8 +570,11 @@ final class ObjectCopy {
         try {
             noteIfPart(unsavedResult);
             boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
-            if (mayHaveStaleCaches && !resetCaches()) {
-                image.discard();
+            if (mayHaveStaleCaches) {
+                boolean isReset = resetCaches();
+                if (!isReset) {
+                    image.discard();
+                }
             }
         } finally {
             unsavedResult = null;

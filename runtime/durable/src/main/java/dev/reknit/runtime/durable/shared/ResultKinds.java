@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * collection of the state, over which the caller may be iterating when the changes of another process arrive?
  *
  * <p>A <i>wrapper</i> is a record or an {@code Optional}. An <i>immutable holder</i> is a wrapper or an immutable
- * collection.
+ * collection. A <i>view</i> is a collection that shows another one, as an unmodifiable list does.
  */
 final class ResultKinds {
     private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
@@ -56,7 +56,8 @@ final class ResultKinds {
 
     /**
      * Returns whether an object from a second instance can stand for that of the live one: nothing in it can change,
-     * and it is not compared by identity. Both instances refer to the same other durable objects.
+     * and it is not compared by identity. Other durable objects count as values, since both instances refer to the same
+     * ones. The {@code instance} that has returned the result does not.
      */
     static boolean isValue(@Nullable Object result, Object instance) {
         if (result == null) {
@@ -65,7 +66,9 @@ final class ResultKinds {
         if (!isImmutableHolder(result)) {
             return result != instance && isSimpleValue(result);
         }
-        return !anyWithin(result, ResultKinds::isImmutableHolder, each -> each == instance || !isSimpleValue(each));
+        boolean holdsNonValue =
+                anyWithin(result, ResultKinds::isImmutableHolder, each -> each == instance || !isSimpleValue(each));
+        return !holdsNonValue;
     }
 
     /** Returns true for a durable object, and for an immutable one that is compared or stored by value. */
@@ -129,7 +132,10 @@ final class ResultKinds {
         all.filter(Objects::nonNull).forEach(to);
     }
 
-    /** Opens the holders that a result consists of, and tests the other objects. */
+    /**
+     * Opens a result recursively as far as it consists of holders, and returns whether any other object passes the
+     * test.
+     */
     private static boolean anyWithin(@Nullable Object result, Predicate<Object> isHolder, Predicate<Object> test) {
         if (result == null || !isHolder.test(result)) {
             return result != null && test.test(result);

@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedCall implements Residence.Completion {
     /** The number of instances open on this thread. Running a factory, or saving a referenced object, nests one. */
-    private static final ThreadLocal<int[]> OPEN = ThreadLocal.withInitial(() -> new int[1]);
+    private static final ThreadLocal<int[]> OPEN_COUNT = ThreadLocal.withInitial(() -> new int[1]);
 
     /** The transaction of the outermost call; null if that call is not atomic. */
     private final @Nullable AtomicUnit unit;
 
-    private final List<Rows> stores = new ArrayList<>(1);
+    private final List<Rows> rowsByStore = new ArrayList<>(1);
     /** Whether any locked object has ever been updated from the database. Only then can a part be out of date. */
     private boolean hasUpdatedObject;
 
@@ -63,7 +63,7 @@ final class SharedCall implements Residence.Completion {
 
     SharedCall(@Nullable AtomicUnit unit) {
         this.unit = unit;
-        OPEN.get()[0]++;
+        OPEN_COUNT.get()[0]++;
     }
 
     /** Returns the instance for this thread's outermost call. The outermost call completes the instance. */
@@ -84,11 +84,11 @@ final class SharedCall implements Residence.Completion {
 
     /** Returns whether this thread holds neither a connection nor a row lock that another call could be waiting for. */
     boolean holdsNothing() {
-        return stores.isEmpty() && OPEN.get()[0] == 1 && (unit == null || unit.outer() == null);
+        return rowsByStore.isEmpty() && OPEN_COUNT.get()[0] == 1 && (unit == null || unit.outer() == null);
     }
 
     private @Nullable Rows find(VersionedStore store) {
-        for (Rows each : stores) {
+        for (Rows each : rowsByStore) {
             if (each.store == store) {
                 return each;
             }
@@ -101,7 +101,7 @@ final class SharedCall implements Residence.Completion {
         Rows known = find(store);
         if (known == null) {
             known = new Rows(store);
-            stores.add(known);
+            rowsByStore.add(known);
         }
         return known;
     }
@@ -172,18 +172,18 @@ final class SharedCall implements Residence.Completion {
     }
 
     private Stream<SharedObject> objects() {
-        return stores.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
+        return rowsByStore.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
     }
 
     @Override
     public void complete(boolean isRolledBack) {
         try {
             if (!isRolledBack) {
-                stores.forEach(Rows::commitRest);
+                rowsByStore.forEach(Rows::commitRest);
             }
         } finally {
-            OPEN.get()[0]--;
-            stores.forEach(Rows::close);
+            OPEN_COUNT.get()[0]--;
+            rowsByStore.forEach(Rows::close);
         }
     }
 
@@ -270,7 +270,7 @@ final class SharedCall implements Residence.Completion {
 
         private void writeRemoval(Locked locked) {
             // Appends a tombstone. That raises the version, by which a commit without an answer finds its outcome.
-            CheckpointDirectory.giveUp(
+            CheckpointDirectory.appendResets(
                     locked.image.store(), List.of(locked.object.copy().durable().identity()));
             transaction.remove(locked.image);
         }

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedCheckpoints {
     private final SharedHome home;
-    private final SharedObject object;
+    private final SharedObject shared;
     private final InstanceLock lock;
-    /** The object's state in memory. Its {@code durable()} changes with each reload. */
+    /** The object's state in memory. Its {@code durable()}, which writes the checkpoints, changes with each reload. */
     private final ObjectCopy copy;
 
     private final Executor background;
@@ -33,9 +33,9 @@ final class SharedCheckpoints {
     /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
     private final AtomicBoolean sizeCheckpointRequested = new AtomicBoolean();
 
-    SharedCheckpoints(SharedHome home, SharedObject object, InstanceLock lock, ObjectCopy copy, Executor background) {
+    SharedCheckpoints(SharedHome home, SharedObject shared, InstanceLock lock, ObjectCopy copy, Executor background) {
         this.home = home;
-        this.object = object;
+        this.shared = shared;
         this.lock = lock;
         this.copy = copy;
         this.background = background;
@@ -43,12 +43,13 @@ final class SharedCheckpoints {
 
     /** Requests a checkpoint, which normally locks the row on a background thread. */
     CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
-        if (reason == CheckpointReason.ASKED && object.isRetained() && UndoLog.current() == null) {
-            // The caller holds the row lock while it waits for the checkpoint, so no other thread could write it.
+        if (reason == CheckpointReason.ASKED && shared.isRetained() && UndoLog.current() == null) {
+            // A retained object is one whose row this thread has locked. The thread keeps that lock while it waits for
+            // the checkpoint, so no other thread could write it.
             checkpoint(reason, evenIfUnchanged);
             return CompletableFuture.completedFuture(null);
         }
-        if (reason == CheckpointReason.LOG_SIZE && !admitSizeRequest()) {
+        if (reason == CheckpointReason.LOG_SIZE && !tryRegisterSizeRequest()) {
             return CompletableFuture.completedFuture(null);
         }
         try {
@@ -60,7 +61,7 @@ final class SharedCheckpoints {
     }
 
     /** Registers a request for the journal's size, unless the copy postpones it or one is already under way. */
-    private boolean admitSizeRequest() {
+    private boolean tryRegisterSizeRequest() {
         if (lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) {
             return false;
         }
@@ -75,7 +76,7 @@ final class SharedCheckpoints {
         try {
             checkpoint(reason, evenIfUnchanged);
         } catch (StoreException | Error failure) {
-            if (reason != CheckpointReason.ASKED && !home.isClosed()) {
+            if (reason != CheckpointReason.ASKED && !home.isClosed()) { // A caller that has asked gets the exception.
                 ObjectContext context = copy.durable().context();
                 context.store().failed(context, failure);
             }
@@ -96,7 +97,7 @@ final class SharedCheckpoints {
                         || reason == CheckpointReason.LOG_SIZE
                         || durable.context().measures().changes() > 0
                         || durable.unsaved().mayHaveChanged()) {
-                    object.locked(() -> writeFile(reason, evenIfUnchanged));
+                    shared.locked(() -> writeFile(reason, evenIfUnchanged));
                 }
             }
         }
@@ -109,7 +110,7 @@ final class SharedCheckpoints {
         boolean isDue =
                 reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
         if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
-            durable.checkpointer().writeNow(object.object(), reason, evenIfUnchanged);
+            durable.checkpointer().writeNow(shared.object(), reason, evenIfUnchanged);
             copy.checkpointed();
         }
         return isDue;
@@ -120,8 +121,12 @@ final class SharedCheckpoints {
      * any.
      */
     void saveOutsideChanges() {
-        if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true))) {
-            object.locked(() -> {
+        // A discarded image means that the next use reloads the object, which drops its changes anyway.
+        boolean hasChanges =
+                BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true));
+        if (hasChanges) {
+            shared.locked(() -> {
+                // Search again, since locking the row may have reloaded the object.
                 if (copy.findChanges(/* isThorough= */ true)) {
                     copy.durable().calls().save();
                 }

@@ -77,7 +77,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Each store knows only its own claim, so this class ensures that an identity does not have two copies, or both a
- * copy and an owned object. It checks that under the identity's lock in {@link #locks}.
+ * copy and an owned object. It checks that under the identity's lock in {@link #identityLocks}.
  */
 public final class SharedHome extends StoreHome implements Viewed {
     private static final int THREADS = 16;
@@ -101,7 +101,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final Map<Identity, Owned> ownedObjects = new ConcurrentHashMap<>();
 
     /** Held while an object is acquired or released, and taken after the object's own lock. */
-    private final Cache<Identity, ReentrantLock> locks =
+    private final Cache<Identity, ReentrantLock> identityLocks =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     /**
@@ -216,7 +216,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         Identity identity = object.identity();
         DurableStore objectStore = open(object.type(), identity, image);
         return objectStore.admit(assemble(object, objectStore), object, durable -> {
-            boolean isRegistered = locked(identity, () -> {
+            boolean isRegistered = withIdentityLock(identity, () -> {
                 checkOpen(identity);
                 if (!makeWayFor(durable) || ownedObjects.containsKey(identity)) {
                     return false;
@@ -294,7 +294,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             environment.publish(StoreCode.SHARED_OBJECT_OWNED.at(store, identity));
         }
         // Between enter() and leave() the store counts as used, so it is not released during the construction.
-        DurableStore objectStore = locked(identity, () -> {
+        DurableStore objectStore = withIdentityLock(identity, () -> {
             Owned known = ownedObjects.get(identity);
             Owned entry = known != null ? known : acquire(object.type(), identity);
             return entry.store.enter();
@@ -304,7 +304,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             owned.context().extend(new ObjectExtension() {
                 @Override
                 public void recovered(boolean foundAny) {
-                    SharedHome.this.recovered(owned);
+                    noteRecovered(owned);
                 }
             });
             return objectStore.admit(owned, object, durable -> claimOwned(object, durable, objectStore));
@@ -352,7 +352,7 @@ public final class SharedHome extends StoreHome implements Viewed {
      */
     private @Nullable Identity claimOwned(NewObject object, DurableObject durable, DurableStore objectStore) {
         Identity identity = object.identity();
-        boolean isFree = locked(identity, () -> makeWayFor(durable));
+        boolean isFree = withIdentityLock(identity, () -> makeWayFor(durable));
         // The claim may wait until an earlier instance is saved or deleted, so it is made outside of the identity's
         // lock. The entry in ownedObjects keeps copies out meanwhile.
         Identity conflict = isFree ? objectStore.claims().claim(durable) : identity;
@@ -386,7 +386,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         return false;
     }
 
-    private void recovered(DurableObject durable) {
+    private void noteRecovered(DurableObject durable) {
         Owned known = ownedObjects.get(durable.identity());
         if (known != null && !durable.context().hasReplicas()) {
             known.recovered = new WeakReference<>(durable.object());
@@ -412,10 +412,13 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private void releaseIfUnused(Identity identity) {
         if (isUnused(identity)) {
-            locked(identity, () -> isUnused(identity) && release(identity));
+            withIdentityLock(identity, () -> isUnused(identity) && release(identity)); // Tests again under the lock.
         }
     }
 
+    /**
+     * Closes the store of an owned object, and gives up the ownership. Returns whether this process owned the object.
+     */
     private boolean release(Identity identity) {
         Owned known = ownedObjects.remove(identity);
         if (known != null) {
@@ -423,7 +426,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             try (Environment.Binding here = environment.bind()) {
                 known.store.close();
                 if (known.isDrained()) {
-                    known.ownership.drained();
+                    known.ownership.drained(); // Notes that its outboxes are empty.
                 }
                 Stores.of(environment).close(known.store.toString()); // Ends the ownership.
             }
@@ -487,7 +490,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 each.delete();
                 each.store().claims().leave(each);
             }
-        } while (!locked(identity, () -> deleteIfUnused(identity)));
+        } while (!withIdentityLock(identity, () -> deleteIfUnused(identity)));
     }
 
     private boolean deleteIfUnused(Identity identity) {
@@ -501,8 +504,8 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     // ---- locks and lookups
 
-    private <T> T locked(Identity identity, Supplier<T> task) {
-        ReentrantLock lock = locks.get(identity, any -> new ReentrantLock());
+    private <T> T withIdentityLock(Identity identity, Supplier<T> task) {
+        ReentrantLock lock = identityLocks.get(identity, any -> new ReentrantLock());
         lock.lock();
         try {
             return task.get();

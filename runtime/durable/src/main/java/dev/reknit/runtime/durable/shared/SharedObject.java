@@ -84,7 +84,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private final SharedCheckpoints checkpoints;
 
     /** Lets one call at a time queue for the row, so that a busy object does not occupy all connections. */
-    private final Semaphore queue = new Semaphore(1, true);
+    private final Semaphore rowQueue = new Semaphore(1, true);
 
     /** The thread whose call has the row and the lock; null between calls. */
     private volatile @Nullable Thread holder;
@@ -193,15 +193,15 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      * Locks the rows of some objects, the first of which is this one. The waiter lets a thread detect a deadlock that
      * also involves locks of this process.
      *
-     * @param locking runs the SQL statement, within the time that remains after the wait in the {@link #queue}
+     * @param locking runs the SQL statement, within the time that remains after the wait in the {@link #rowQueue}
      */
     private <T> T awaitRows(SharedCall call, List<SharedObject> objects, long limitNanos, LongFunction<T> locking) {
         long began = System.nanoTime();
         // A call that holds a row or a connection skips the queue, whose head may be waiting for just that.
-        boolean queues = call.holdsNothing();
+        boolean usesQueue = call.holdsNothing();
         Thread waiting = Thread.currentThread();
         try (Waiter waiter = Waiter.begin(() -> firstHolder(objects, waiting), () -> "waits for " + identity)) {
-            if (queues && !Semaphores.await(queue, limitNanos)) {
+            if (usesQueue && !Semaphores.await(rowQueue, limitNanos)) {
                 throw new LockTimeoutException("A call has waited " + Nanos.text(limitNanos) + " for " + identity
                         + ", behind other calls of this process. The call is rejected. Retry it, or raise"
                         + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others");
@@ -209,8 +209,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             try {
                 return locking.apply(Math.max(0, limitNanos - (System.nanoTime() - began)));
             } finally {
-                if (queues) {
-                    queue.release();
+                if (usesQueue) {
+                    rowQueue.release();
                 }
             }
         }

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * an ordinary commit record. Only a transaction in another database needs two phases: the objects commit prepared
  * records, and any process that loads them asks that database for the outcome. Used by the thread of the unit.
  *
- * <p>The unit calls {@link #prepare} and {@link #awaitPrepared} on all participants but the decider, {@link #decide} on
- * the decider, and then {@link #finish} or {@link #takeBack}. {@code journal} writes only to memory;
- * {@code rows.send()} passes the records of all objects of the store to the database, once. There are three cases:
+ * <p>The unit calls {@link #prepare} and {@link #awaitPrepared} on all participants but the <i>decider</i>, whose
+ * commit determines the outcome. It then calls {@link #decide} on the decider, and then {@link #finish} or {@link
+ * #takeBack}. {@code recordWriter} writes only to memory; {@code rows.send()} passes the records of all objects of the
+ * store to the database, once. There are three cases:
  *
  * <ul>
  *   <li>The store's own transaction has locked the rows. One object decides, and its {@code send} commits all.
@@ -31,16 +32,19 @@ final class SharedParticipant implements RowParticipant {
     private final SharedObject object;
     private final SharedCall.Rows rows;
     /** The object's ordinary participant, which writes its records. */
-    private final StagedParticipant journal;
+    private final StagedParticipant recordWriter;
 
+    /** Whether {@link #prepare} has found the third case. */
     private boolean isTwoPhase;
-    private @Nullable CommitUnknownException unknown;
+    /** Set by {@link #decide} if the database has not answered, and thrown by {@link #awaitDecision}. */
+    private @Nullable CommitUnknownException unknownOutcome;
+
     private volatile boolean settled;
 
-    SharedParticipant(SharedObject object, SharedCall.Rows rows, StagedParticipant journal) {
+    SharedParticipant(SharedObject object, SharedCall.Rows rows, StagedParticipant recordWriter) {
         this.object = object;
         this.rows = rows;
-        this.journal = journal;
+        this.recordWriter = recordWriter;
         if (rows.transaction().outer() != null) {
             // As a writer, the application's transaction becomes the unit's decider.
             rows.transaction().willWrite();
@@ -49,7 +53,7 @@ final class SharedParticipant implements RowParticipant {
 
     @Override
     public String name() {
-        return journal.name();
+        return recordWriter.name();
     }
 
     @Override
@@ -66,13 +70,13 @@ final class SharedParticipant implements RowParticipant {
         return other instanceof SharedParticipant shared && shared.rows == rows;
     }
 
-    /** Writes the object's record. The decider is the participant whose commit determines the unit's outcome. */
+    /** Writes the object's record. A staged record commits with the decider; a prepared one awaits its outcome. */
     @Override
     public void prepare(AtomicUnit unit, Participant decider) {
         OuterTransaction outer = rows.transaction().outer(); // The application's, if it has locked the row.
         boolean commitsWithDecider = outer != null ? decider == outer : sharesTransactionWith(decider);
         if (commitsWithDecider) { // The first two cases of the class comment.
-            journal.stage(unit);
+            recordWriter.stage(unit);
         } else if (outer == null && decider instanceof OuterTransaction) { // The third case.
             if (object.isRemovedByThisThread()) {
                 throw new RefusedCallException(unit + " was rolled back: " + name() + " can be removed only by the"
@@ -80,7 +84,7 @@ final class SharedParticipant implements RowParticipant {
                         + " database at the level read committed, or remove the object after the call");
             }
             isTwoPhase = true;
-            journal.prepare(unit, decider);
+            recordWriter.prepare(unit, decider);
         } else {
             throw refused(unit, decider);
         }
@@ -93,6 +97,7 @@ final class SharedParticipant implements RowParticipant {
     @Override
     public void awaitPrepared(AtomicUnit unit) {
         try {
+            // In the first case nothing is sent yet, since sending would commit. The decider does that.
             if (isTwoPhase || rows.transaction().outer() != null) {
                 rows.send();
             }
@@ -111,12 +116,12 @@ final class SharedParticipant implements RowParticipant {
                 throw refused(unit, each);
             }
         }
-        journal.stage(unit);
+        recordWriter.stage(unit);
         try {
             rows.send();
             finish(unit);
         } catch (CommitUnknownException unanswered) {
-            unknown = unanswered;
+            unknownOutcome = unanswered;
         }
     }
 
@@ -131,15 +136,15 @@ final class SharedParticipant implements RowParticipant {
 
     @Override
     public void awaitDecision(AtomicUnit unit) {
-        if (unknown != null) {
-            throw unknown;
+        if (unknownOutcome != null) {
+            throw unknownOutcome;
         }
     }
 
     @Override
     public void finish(AtomicUnit unit) {
         rows.committed();
-        journal.finish(unit);
+        recordWriter.finish(unit);
         if (isTwoPhase) {
             object.commitLater(() -> settled = true);
         } else {
@@ -155,7 +160,7 @@ final class SharedParticipant implements RowParticipant {
 
     @Override
     public void takeBack(AtomicUnit unit) {
-        journal.takeBack(unit);
+        recordWriter.takeBack(unit);
     }
 
     /** Called if the outcome is unknown. The next use reloads the object, and so finds the outcome. */
