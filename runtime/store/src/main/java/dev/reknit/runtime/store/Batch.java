@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that are written together, already in their on-disk format. {@link #begin} empties the batch, {@link #add}
- * fills it, and {@link #beginWriting} seals it. {@link #cut} then returns its bytes in chunks, until {@link
+ * fills it, and {@link #beginWriting} adds the checksums. {@link #cut} then returns its bytes in chunks, until {@link
  * #isWritten}. The number of a record is its position in the log or snapshot. Not thread-safe.
  *
  * <p>While the batch is filled, the buffer's position is the end of its records. While it is written, the position and
@@ -90,7 +90,7 @@ final class Batch {
         int at = buffer.position();
         while (true) {
             try {
-                write(at, type, form, data);
+                encode(at, type, form, data);
                 return next++;
             } catch (BufferOverflowException e) {
                 grow(at);
@@ -101,7 +101,7 @@ final class Batch {
         }
     }
 
-    private void write(int at, int type, int form, RecordWriter data) {
+    private void encode(int at, int type, int form, RecordWriter data) {
         boolean isEncrypted = encrypted && type != Frame.CLOSED;
         int start = at + Frame.HEADER + (isEncrypted ? FileCipher.NONCE : 0);
         if (buffer.capacity() < start) {
@@ -125,9 +125,9 @@ final class Batch {
         if (isEncrypted) {
             buffer.position(buffer.position() + FileCipher.TAG);
         }
-        int ordinalInBatch = (int) (next - first) + 1;
+        int distanceToDurable = (int) (next - first) + 1; // All records before this batch will be durable.
         int endOfData = buffer.position();
-        Frame.head(buffer, at, next, ordinalInBatch, type, isEncrypted ? form | Frame.ENCRYPTED : form);
+        Frame.head(buffer, at, next, distanceToDurable, type, isEncrypted ? form | Frame.ENCRYPTED : form);
         // Zeroes the padding, for which the check above has reserved space.
         buffer.putLong(endOfData, 0).position(at + Frame.size(endOfData - at - Frame.HEADER));
     }
@@ -135,7 +135,8 @@ final class Batch {
     private void grow(int at) {
         buffer.position(at);
         // If the largest allowed record would have fitted, a larger buffer does not help.
-        if (buffer.capacity() - at > Frame.size(maxRecordBytes + FileCipher.OVERHEAD) + Long.BYTES) {
+        int largestRecordBytes = Frame.size(maxRecordBytes + FileCipher.OVERHEAD) + Long.BYTES;
+        if (buffer.capacity() - at > largestRecordBytes) {
             throw tooLong("more than " + maxRecordBytes + " bytes");
         }
         int needed = Math.addExact(buffer.capacity(), Math.max(buffer.capacity(), Frame.HEADER));
@@ -173,7 +174,7 @@ final class Batch {
         end = buffer.position();
         buffer.order(ByteOrder.BIG_ENDIAN);
         for (int at = 0; at < end; at += Frame.size(Frame.length(buffer, at))) {
-            Frame.sealAgain(buffer, at, salt, scratch);
+            Frame.sealAgain(buffer, at, salt, scratch); // Fills in the checksum, which add has left out.
         }
         buffer.position(0).limit(0);
         written = first - 1;
@@ -188,7 +189,7 @@ final class Batch {
         int from = buffer.limit();
         buffer.limit(end);
         int to = from;
-        if (end - from <= room) {
+        if (end - from <= room) { // All remaining records fit, so the loop need not count them.
             to = end;
             written = next - 1;
         }

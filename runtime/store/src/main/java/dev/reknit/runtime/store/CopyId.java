@@ -22,12 +22,13 @@ final class CopyId {
     private CopyId() {}
 
     /**
-     * Returns the id of a copied store, or an empty string for an original. A damaged file yields a different id, but
-     * never the empty id of an original.
+     * Returns the <em>copy id</em>: the whole line for a copied store, or an empty string for an original. A damaged
+     * file yields a different id, but never the empty id of an original.
      */
     static String of(Folder folder) throws IOException {
         String line = read(folder);
-        return line.isEmpty() || line.matches("\\p{XDigit}{16}\n") ? "" : line;
+        boolean isOriginal = line.isEmpty() || line.matches("\\p{XDigit}{16}\n");
+        return isOriginal ? "" : line;
     }
 
     /**

@@ -22,8 +22,9 @@ final class DiskFile implements DataFile {
      * the name may later belong to another file.
      */
     @GuardedBy("this")
-    private @Nullable String name;
+    private @Nullable String nameToReopen;
 
+    /** The file for a caller's own, <em>direct</em> commits; null unless they are prepared and possible. */
     private volatile @Nullable UninterruptibleFile direct;
 
     /**
@@ -34,14 +35,14 @@ final class DiskFile implements DataFile {
     DiskFile(FileChannel channel, @Nullable DiskFolder folder, String name) {
         this.channel = channel;
         this.folder = folder;
-        this.name = name;
+        this.nameToReopen = name;
     }
 
     @Override
     public synchronized boolean prepareDirectCommits() {
-        if (name != null) {
-            direct = lockedFolder().openUninterruptible(name);
-            name = null;
+        if (nameToReopen != null) {
+            direct = lockedFolder().openUninterruptible(nameToReopen);
+            nameToReopen = null;
         }
         return direct != null;
     }
@@ -87,6 +88,7 @@ final class DiskFile implements DataFile {
         force(() -> {});
     }
 
+    /** Runs {@code ending}, a mere hint that the fsync is over, unless the caller commits directly. */
     @Override
     public void force(Runnable ending) throws IOException {
         if (direct != null && !IoThread.isCurrent()) {

@@ -73,7 +73,7 @@ final class FencingTokens {
         return type == TYPE && data.remaining() >= 2 * Long.BYTES && data.getLong(data.position()) == MAGIC;
     }
 
-    /** Reads the journal. Records the tokens, and passes all other records to the reader. */
+    /** Reads the journal. Notes the tokens on the first full read, and passes all other records to the reader. */
     void read(long from, RecordReader reader) {
         boolean isFirstFullRead = !isJournalRead && from <= store.first();
         store.read(from, (position, type, data) -> {
@@ -140,7 +140,7 @@ final class FencingTokens {
         String name = hasTokenPerKey ? lease : ownOrCommonName(lease);
         Token known = highest.get(name);
         if (known == null || known.number() < token) {
-            known = write(name, token);
+            known = appendToken(name, token);
         }
         if (!KeyedLockNames.isKeyed(lease)) {
             return known.number();
@@ -152,7 +152,7 @@ final class FencingTokens {
         return Math.max(token, commonTokenWhenRead);
     }
 
-    private Token write(String name, long number) {
+    private Token appendToken(String name, long number) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         Token token = new Token(
                 number,
@@ -179,7 +179,7 @@ final class FencingTokens {
             for (Map.Entry<String, Token> each : highest.entrySet()) {
                 Token token = each.getValue();
                 if (token.position() < before) {
-                    token = write(each.getKey(), token.number());
+                    token = appendToken(each.getKey(), token.number());
                 }
                 last = Math.max(last, token.position());
             }

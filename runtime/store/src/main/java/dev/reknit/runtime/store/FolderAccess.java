@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * {@link DirectAccess} to the files of a folder: reads single records of the log's segments and of snapshots.
  * Thread-safe.
  *
- * <p>Each file has a {@link CursorPool}. A reader takes a {@link RecordCursor} from it and gives that back, so that a
- * limited number of files stay open between reads. The pool of a segment also has its {@link SegmentOffsets}, which
- * lead from a position to an offset close to the record. The log reports each segment that it adds, replaces or
- * deletes.
+ * <p>A <em>position</em> is the number of a record, and an <em>offset</em> counts the bytes in its file. Each file has
+ * a {@link CursorPool}. A reader takes a {@link RecordCursor} from it and gives that back, so that a limited number of
+ * files stay open between reads. The pool of a segment also has its {@link SegmentOffsets}, which lead from a position
+ * to an offset close to the record. The log reports each segment that it adds, replaces or deletes.
  */
 final class FolderAccess implements DirectAccess {
     private static final int MAX_IDLE_FILES = 64;
@@ -65,7 +65,8 @@ final class FolderAccess implements DirectAccess {
         CursorPool added = new CursorPool(FileHeader.Kind.SEGMENT, first, offsets);
         Map.Entry<Long, CursorPool> floor = segments.floorEntry(first);
         if (floor != null) {
-            // A replacement starts where its predecessor did; a new segment starts at the end of the previous one.
+            // A segment with the same first position is replaced, and passes on its start. Otherwise the new segment
+            // starts at the end of the previous one.
             added.bytesBefore = floor.getKey() == first
                     ? floor.getValue().bytesBefore
                     : floor.getValue().bytesUpTo(END_OF_SEGMENT);
@@ -125,9 +126,9 @@ final class FolderAccess implements DirectAccess {
         snapshots.values().forEach(CursorPool::close);
     }
 
-    private static void close(@Nullable CursorPool source) {
-        if (source != null) {
-            source.close();
+    private static void close(@Nullable CursorPool pool) {
+        if (pool != null) {
+            pool.close();
         }
     }
 
@@ -188,7 +189,7 @@ final class FolderAccess implements DirectAccess {
 
         /** Returns the position after the last one that was read. */
         private long readSegment(long from, long to, RecordReader reader) throws IOException {
-            CursorPool source;
+            CursorPool pool;
             SegmentOffsets offsets;
             RecordCursor cursor;
             replacing.readLock().lock();
@@ -197,49 +198,47 @@ final class FolderAccess implements DirectAccess {
                 if (found == null) {
                     throw new IllegalArgumentException("position " + from + " was pruned from the log");
                 }
-                source = found.getValue();
-                offsets = source.offsets();
-                cursor = cursorFor(source, offsets.ceiling(END_OF_SEGMENT));
+                pool = found.getValue();
+                offsets = pool.offsets();
+                cursor = takeCursor(pool, /* segmentBytes= */ offsets.ceiling(END_OF_SEGMENT));
             } finally {
                 replacing.readLock().unlock();
             }
             try {
-                Long following = segments.higherKey(source.number);
+                Long following = segments.higherKey(pool.number);
                 long last = following == null ? to : Math.min(to, following - 1);
-                pass(cursor, offsets, from, last, reader);
+                readRange(cursor, offsets, from, last, reader);
                 return last + 1;
             } finally {
-                if (!buffered.containsKey(source)) {
-                    source.giveBack(cursor);
+                if (!buffered.containsKey(pool)) {
+                    pool.giveBack(cursor);
                 }
             }
         }
 
-        /**
-         * Returns a cursor for a segment, and buffers the segment up to the offset {@code end} if the limit permits.
-         */
-        private RecordCursor cursorFor(CursorPool source, int end) throws IOException {
-            RecordCursor known = buffered.get(source);
+        /** Takes a cursor for a segment, and loads the whole segment into its buffer if the limit permits. */
+        private RecordCursor takeCursor(CursorPool pool, int segmentBytes) throws IOException {
+            RecordCursor known = buffered.get(pool);
             if (known != null) {
                 return known;
             }
-            RecordCursor cursor = source.take();
-            if (end <= bufferBytesLeft) {
+            RecordCursor cursor = pool.take();
+            if (segmentBytes <= bufferBytesLeft) {
                 try {
-                    int unused = cursor.load(0, end, end);
+                    int unused = cursor.load(0, segmentBytes, segmentBytes);
                 } finally {
                     cursor.close(); // This closes only the file. The cursor then reads from its buffer.
                 }
-                bufferBytesLeft -= end;
-                buffered.put(source, cursor);
+                bufferBytesLeft -= segmentBytes;
+                buffered.put(pool, cursor);
             }
             return cursor;
         }
     }
 
     /** Passes the records from position {@code from} to position {@code last} of one segment to a reader. */
-    private static void pass(RecordCursor cursor, SegmentOffsets offsets, long from, long last, RecordReader reader)
-            throws IOException {
+    private static void readRange(
+            RecordCursor cursor, SegmentOffsets offsets, long from, long last, RecordReader reader) throws IOException {
         long offset = offsets.floor(from);
         long end = offsets.ceiling(last);
         for (long next = from; next <= last; ) {
@@ -285,14 +284,14 @@ final class FolderAccess implements DirectAccess {
     }
 
     private long withCursor(Snapshot snapshot, CursorAction action) {
-        CursorPool source = snapshots.computeIfAbsent(
+        CursorPool pool = snapshots.computeIfAbsent(
                 snapshot.number(), number -> new CursorPool(FileHeader.Kind.SNAPSHOT, number, null));
         try {
-            RecordCursor cursor = source.take();
+            RecordCursor cursor = pool.take();
             try {
                 return action.offset(cursor);
             } finally {
-                source.giveBack(cursor);
+                pool.giveBack(cursor);
             }
         } catch (IOException e) {
             throw StoreException.on("Cannot read " + snapshot.file() + " in " + folder, e);
@@ -362,7 +361,7 @@ final class FolderAccess implements DirectAccess {
         }
 
         synchronized void giveBack(RecordCursor cursor) {
-            // A file's first idle cursor may use the whole limit, and further ones only half of it.
+            // Half of the limit is reserved for each file's first idle cursor, so a few busy files cannot take it all.
             int limit = idle.isEmpty() ? MAX_IDLE_FILES : MAX_IDLE_FILES / 2;
             if (closed || !keepsFilesOpen || idleFiles.get() >= limit) {
                 cursor.close();

@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over the records in one file, whose stored form {@link Frame} describes. {@link #next} advances to a record,
  * which the accessors then describe. When it returns false, {@link #rest} classifies the remaining bytes, and {@link
- * #nextIntact} can skip damage. The <i>sequence</i> of a record is its number, and {@link Frame#safe} that of the last
- * record that was durable when it was written. Not thread-safe.
+ * #nextIntact} can skip damage. The <i>sequence</i> of a record is its number. Each record also names the last one that
+ * was durable when it was written ({@link Frame#safe}). Not thread-safe.
+ *
+ * <p>Every search loads its candidates with {@link #stands}, which replaces the current record. So the accessors are
+ * valid only after {@code next} or {@code nextIntact} has returned true.
  */
 final class Frames {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10);
@@ -21,10 +24,10 @@ final class Frames {
 
     private long nextOffset;
     private long nextSequence;
-    /** The index in the buffer of the record that was loaded last; {@link #length} is the length of its data. */
-    private int at;
+    /** The index in the buffer of the record that {@link #stands} has loaded last. */
+    private int recordIndex;
 
-    private int length;
+    private int dataLength;
 
     /** The window's buffer, and a second view of it whose position and limit may be changed freely. */
     private ByteBuffer buffer;
@@ -47,13 +50,14 @@ final class Frames {
     }
 
     /**
-     * Advances to the next record. Returns false and changes nothing if no valid record with the next number follows.
+     * Advances to the next record. Returns false, and does not advance, if no valid record with the next number
+     * follows.
      */
     boolean next() throws IOException {
-        if (!stands(nextOffset) || Frame.sequence(buffer, at) != nextSequence) {
+        if (!stands(nextOffset) || Frame.sequence(buffer, recordIndex) != nextSequence) {
             return false;
         }
-        nextOffset += Frame.size(length);
+        nextOffset += Frame.size(dataLength);
         nextSequence++;
         return true;
     }
@@ -64,7 +68,7 @@ final class Frames {
             int header = load(offset, Frame.HEADER);
             long sequence = header < 0 ? 0 : Frame.sequence(buffer, header);
             if (sequence < limit && isPlausible(sequence) && stands(offset)) {
-                skipTo(offset + Frame.size(length), sequence + 1);
+                skipTo(offset + Frame.size(dataLength), sequence + 1);
                 return true;
             }
         }
@@ -90,22 +94,22 @@ final class Frames {
     // ---- the current record
 
     int type() {
-        return Frame.type(buffer, at);
+        return Frame.type(buffer, recordIndex);
     }
 
-    /** Returns whether the current record is a placeholder for a lost one. */
+    /** Returns whether the current record is the placeholder that a repair writes for a lost one. */
     boolean isLost() {
-        return type() == Frame.CLOSED && Frame.form(buffer, at) == Frame.LOST;
+        return type() == Frame.CLOSED && Frame.form(buffer, recordIndex) == Frame.LOST;
     }
 
     /** Returns the decrypted and decompressed data. Valid until the next call of this method or of {@link #next}. */
     ByteBuffer data(Contents contents) throws Contents.AlteredException {
-        return contents.of(nextSequence - 1, type(), Frame.form(buffer, at), data());
+        return contents.of(nextSequence - 1, type(), Frame.form(buffer, recordIndex), data());
     }
 
     private ByteBuffer data() {
-        int start = at + Frame.HEADER;
-        return view.limit(start + length).position(start).order(ByteOrder.BIG_ENDIAN);
+        int start = recordIndex + Frame.HEADER;
+        return view.limit(start + dataLength).position(start).order(ByteOrder.BIG_ENDIAN);
     }
 
     /**
@@ -113,18 +117,18 @@ final class Frames {
      * {@link #next}.
      */
     ByteBuffer stored() {
-        return view.limit(at + Frame.HEADER + length).position(at);
+        return view.limit(recordIndex + Frame.HEADER + dataLength).position(recordIndex);
     }
 
     /** Returns the distance to the last record that was known to be durable when the current one was written. */
     int place() {
-        return (int) (nextSequence - 1 - Frame.safe(buffer, at));
+        return (int) (nextSequence - 1 - Frame.safe(buffer, recordIndex));
     }
 
     /** Returns whether all earlier records were durable when the current one was written. */
     boolean beginsBatch() {
         long current = nextSequence - 1;
-        return Frame.safe(buffer, at) == current - 1;
+        return Frame.safe(buffer, recordIndex) == current - 1;
     }
 
     // ---- the bytes after the last valid record
@@ -140,6 +144,7 @@ final class Frames {
      */
     @Nullable
     Flaw rest(String file) throws IOException {
+        // A record may begin at any non-zero word. If none proves damage, the words are a torn write.
         long nonZeroEnd = nextOffset;
         for (long offset = nextNonZero(nextOffset); offset >= 0; offset = nextNonZero(nonZeroEnd)) {
             nonZeroEnd = offset + Long.BYTES;
@@ -162,15 +167,17 @@ final class Frames {
         if (header < 0) {
             return false;
         }
-        return isPlausible(Frame.sequence(buffer, header)) && stands(offset) && Frame.safe(buffer, at) >= nextSequence;
+        return isPlausible(Frame.sequence(buffer, header))
+                && stands(offset)
+                && Frame.safe(buffer, recordIndex) >= nextSequence;
     }
 
     private Flaw damage(String file, long offset) {
         return Flaw.damaged(
                 file,
                 nextOffset,
-                "record " + nextSequence + " is not valid, and record " + Frame.sequence(buffer, at) + " at byte "
-                        + offset + " shows that it had been fsynced");
+                "record " + nextSequence + " is not valid, and record " + Frame.sequence(buffer, recordIndex)
+                        + " at byte " + offset + " shows that it had been fsynced");
     }
 
     // ---- probing the file
@@ -183,10 +190,7 @@ final class Frames {
         return sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
     }
 
-    /**
-     * Returns whether a valid record stands at an offset. If so, it is loaded, and {@link #at} and {@link #length} make
-     * it the current record.
-     */
+    /** Loads the record at an offset as the current one, and returns whether a valid record stands there. */
     private boolean stands(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0 || Frame.type(buffer, header) == 0) {
@@ -196,9 +200,9 @@ final class Frames {
         if (statedLength < 0 || statedLength > window.end() - offset - Frame.HEADER) {
             return false;
         }
-        at = load(offset, Frame.HEADER + statedLength);
-        length = statedLength;
-        return Frame.holds(view, at, salt, scratch); // Verifies the checksum.
+        recordIndex = load(offset, Frame.HEADER + statedLength);
+        dataLength = statedLength;
+        return Frame.holds(view, recordIndex, salt, scratch); // Verifies the checksum.
     }
 
     /** Buffers a range of the file, and returns its index in the buffer; negative if it extends beyond the end. */

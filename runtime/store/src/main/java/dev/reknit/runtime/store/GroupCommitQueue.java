@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #add} fills it. That method, {@link #await} and {@link #hasten} may make its deadline earlier.
  *   <li>{@link #swap} puts it <em>in flight</em>, for the writer in {@link #take}, or for a caller that claims it and
  *       then calls {@link #fetchClaimed}.
- *   <li>{@link #written} reports its fsync.
+ *   <li>{@link #noteFsync} reports its fsync.
  *   <li>The writer calls {@link #finishTaken}, and a claimant {@link #finishClaimed}. A claimant that has failed calls
  *       {@link #abandonClaimed} instead, and {@link #take} then returns the batch to the writer.
  * </ol>
@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * them unless the caller has.
  *
  * <p>The parked writer wakes at its {@link #alarm}. No wake-up is lost, because the alarm is never later than the
- * deadline {@link #due} unless a batch is in flight. Whoever makes the deadline earlier therefore calls {@link
- * #wakeWriterBy}. That does nothing while a batch is in flight, so a claimant calls it again when it finishes. The
- * writer itself checks the deadline before it parks. Two further fields only save work: {@link #urgent} ends the
+ * {@link #deadline} unless a batch is in flight. Whoever makes the deadline earlier therefore calls
+ * {@link #wakeWriterBy}. That does nothing while a batch is in flight, so a claimant calls it again when it finishes.
+ * The writer itself checks the deadline before it parks. Two further fields only save work: {@link #urgent} ends the
  * polling, and {@link #shortestDelay} avoids reading the clock for each record.
  */
 final class GroupCommitQueue {
@@ -85,12 +85,12 @@ final class GroupCommitQueue {
 
     /** The first record that has not been put in flight. The records from here up to {@link #filling} are staged. */
     @GuardedBy("lock")
-    private long untaken;
+    private long firstUntaken;
 
     @GuardedBy("lock")
     private boolean closed;
 
-    /** Whether the last record was appended by a caller. The clean-shutdown marker is written only in that case. */
+    /** False while the log still ends with the clean-shutdown marker of an earlier close. */
     @GuardedBy("lock")
     private boolean needsShutdownMarker;
 
@@ -100,9 +100,9 @@ final class GroupCommitQueue {
 
     /** The writer's deadline, as {@link System#nanoTime} minus {@link #origin}. */
     @GuardedBy("lock")
-    private long due = NEVER;
+    private long deadline = NEVER;
 
-    /** Whether {@link #due} is {@link #AT_ONCE}. The polling writer reads this flag without the lock. */
+    /** Whether {@link #deadline} is {@link #AT_ONCE}. The polling writer reads this flag without the lock. */
     private volatile boolean urgent;
 
     /** The shortest delay in the batch. A later record with an equal or longer delay cannot be due earlier. */
@@ -110,8 +110,8 @@ final class GroupCommitQueue {
     private long shortestDelay = NEVER;
 
     /**
-     * When the parked writer wakes by itself, on the scale of {@link #due}. A claim leaves this unchanged, so that the
-     * later deadlines of the next records need no signal.
+     * When the parked writer wakes by itself, on the scale of {@link #deadline}. A claim leaves this unchanged, so that
+     * the later deadlines of the next records need no signal.
      */
     @GuardedBy("lock")
     private long alarm = NEVER;
@@ -165,7 +165,7 @@ final class GroupCommitQueue {
         this.inFlightOrSpare = spare;
         this.maxBytes = maxBytes;
         this.needsShutdownMarker = needsShutdownMarker;
-        this.untaken = next;
+        this.firstUntaken = next;
         first.begin(next);
     }
 
@@ -261,10 +261,10 @@ final class GroupCommitQueue {
                 throw new IllegalArgumentException("position " + sequence
                         + "; allowed: up to the last that was appended, " + (filling.next() - 1));
             }
-            if (sequence >= untaken) {
+            if (sequence >= firstUntaken) {
                 claimOrHasten(delayNanos, claimable);
             } else {
-                awaitedInFlight++;
+                awaitedInFlight++; // The record is already being written.
             }
         } finally {
             lock.unlock();
@@ -275,7 +275,7 @@ final class GroupCommitQueue {
     void hasten(long sequence) {
         spinThenLock();
         try {
-            if (sequence >= untaken && sequence < filling.next()) {
+            if (sequence >= firstUntaken && sequence < filling.next()) {
                 hastenBy(AT_ONCE);
             }
         } finally {
@@ -312,20 +312,20 @@ final class GroupCommitQueue {
         }
         if (delayNanos < shortestDelay) {
             shortestDelay = delayNanos;
-            long deadline = delayNanos == AT_ONCE ? AT_ONCE : System.nanoTime() - origin + delayNanos;
-            if (deadline < due) {
-                due = deadline;
-                urgent = deadline == AT_ONCE;
-                wakeWriterBy(deadline);
+            long requested = delayNanos == AT_ONCE ? AT_ONCE : System.nanoTime() - origin + delayNanos;
+            if (requested < deadline) {
+                deadline = requested;
+                urgent = requested == AT_ONCE;
+                wakeWriterBy(requested);
             }
         }
     }
 
     /** Signals the writer, unless it wakes in time by itself, or has to wait for the batch in flight anyway. */
     @GuardedBy("lock")
-    private void wakeWriterBy(long deadline) {
-        if (deadline < alarm && !inFlight) {
-            alarm = deadline;
+    private void wakeWriterBy(long time) {
+        if (time < alarm && !inFlight) {
+            alarm = time;
             workAvailable.signal();
         }
     }
@@ -349,7 +349,7 @@ final class GroupCommitQueue {
         try {
             claimant = null;
             inFlight = false;
-            wakeWriterBy(closed ? AT_ONCE : due);
+            wakeWriterBy(closed ? AT_ONCE : deadline);
         } finally {
             lock.unlock();
         }
@@ -398,7 +398,7 @@ final class GroupCommitQueue {
                 park();
             }
             idleNanos = System.nanoTime() - began;
-            if (filling.next() == untaken) { // No record is left to write.
+            if (filling.next() == firstUntaken) { // No record is left to write.
                 return null;
             }
             swap();
@@ -415,8 +415,8 @@ final class GroupCommitQueue {
         filling = inFlightOrSpare;
         inFlightOrSpare = taken;
         filling.begin(taken.next());
-        untaken = taken.next();
-        due = NEVER;
+        firstUntaken = taken.next();
+        deadline = NEVER;
         urgent = false;
         shortestDelay = NEVER;
         awaitedInFlight = awaitedFilling;
@@ -437,7 +437,7 @@ final class GroupCommitQueue {
 
     @GuardedBy("lock")
     private boolean isDue() {
-        return due == AT_ONCE || (due != NEVER && System.nanoTime() - origin >= due);
+        return deadline == AT_ONCE || (deadline != NEVER && System.nanoTime() - origin >= deadline);
     }
 
     /** Waits for a signal or the alarm. An alarm that has passed is first set to the current deadline. */
@@ -445,7 +445,7 @@ final class GroupCommitQueue {
     private void park() {
         long now = System.nanoTime() - origin;
         if (alarm <= now) {
-            alarm = inFlight ? NEVER : due; // The claimant of a batch in flight wakes the writer if necessary.
+            alarm = inFlight ? NEVER : deadline; // The claimant of a batch in flight wakes the writer if necessary.
         }
         if (alarm == NEVER) {
             workAvailable.awaitUninterruptibly();
@@ -464,7 +464,7 @@ final class GroupCommitQueue {
      *
      * @param nanos the duration of the fsync
      */
-    void written(long nanos) {
+    void noteFsync(long nanos) {
         maxPollNanos = Math.min(nanos, WAIT_LIMIT_NANOS);
         lock.lock();
         try {

@@ -89,20 +89,27 @@ final class JournalRepair {
         addMissingEnds(from);
         // The body of the loop may add later segments, which the loop then visits too.
         for (Long first = segments.first(); first != null; first = segments.higher(first)) {
-            if (!verifySegment(first)) {
-                boolean isNewest = segments.higher(first) == null;
-                // A successor from a copy may show that an older segment is intact, and only that successor missing.
-                addSuccessorFromCopies(first);
-                if (isNewest || !verifySegment(first)) {
-                    rewrite(first);
-                }
-            }
+            repairSegment(first);
         }
         if (writes) {
             JournalBounds.reset(folder);
         }
         return new Repair.Journal(
                 lost, last, isEndKnown, rewritten.stream().map(Segments::name).toList());
+    }
+
+    /** Rewrites a segment unless it is intact, and moves {@link #last} to its end. */
+    private void repairSegment(long first) throws IOException {
+        if (scanSegment(first)) {
+            return;
+        }
+        boolean wasNewest = segments.higher(first) == null;
+        addSuccessorFromCopies(first);
+        // An older segment may only have failed to reach its successor, because a segment between them was missing.
+        boolean isIntactAfterAll = !wasNewest && scanSegment(first);
+        if (!isIntactAfterAll) {
+            rewrite(first);
+        }
     }
 
     NavigableSet<Long> present() {
@@ -133,10 +140,10 @@ final class JournalRepair {
     }
 
     /**
-     * Returns whether a segment is undamaged, belongs to this journal, and reaches its successor or, if it is the
-     * newest, the position of every snapshot. Sets {@link #last} if the segment exists.
+     * Moves {@link #last} to the end of a segment, if that exists. Returns whether it is intact: it is undamaged,
+     * belongs to this journal, and reaches its successor or, if it is the newest, the position of every snapshot.
      */
-    private boolean verifySegment(long first) throws IOException {
+    private boolean scanSegment(long first) throws IOException {
         if (!present.contains(first)) {
             return false;
         }
@@ -165,12 +172,13 @@ final class JournalRepair {
     }
 
     /**
-     * Returns whether a segment ends with a clean close. Records that a copy has beyond that point belong to a history
-     * that a restore has abandoned.
+     * Returns whether a segment shows where its records end, and reaches the position of every snapshot. Records that a
+     * copy has beyond that point belong to a history that a restore has abandoned.
      */
     private boolean endsCleanly(long first) throws IOException {
         try (SegmentMerge merge = new SegmentMerge(headerFor(first), Long.MAX_VALUE, secrets)) {
-            return addOwn(merge, first) && merge.end() >= snapshotPosition;
+            boolean showsEnd = addOwn(merge, first);
+            return showsEnd && merge.end() >= snapshotPosition;
         }
     }
 
@@ -181,7 +189,8 @@ final class JournalRepair {
         Long following = segments.higher(first);
         try (SegmentMerge merge =
                 new SegmentMerge(headerFor(first), following == null ? Long.MAX_VALUE : following, secrets)) {
-            boolean endsCleanly = addOwn(merge, first) && merge.end() >= snapshotPosition;
+            boolean showsEnd = addOwn(merge, first);
+            boolean endsCleanly = showsEnd && merge.end() >= snapshotPosition;
             isEndKnown = following != null || endsCleanly;
             if (isEndKnown) {
                 last = following != null ? following - 1 : merge.end();
@@ -213,7 +222,8 @@ final class JournalRepair {
         // A segment is preallocated with zeros. If only zeros follow a record, it is taken as the last one.
         boolean endsInZeros = merge.add(folder.open(Segments.name(first)));
         FileHeader header = header(folder, first);
-        return endsInZeros && (merge.size() > 0 || (header != null && header.id() == id));
+        boolean isOfThisJournal = merge.size() > 0 || (header != null && header.id() == id);
+        return endsInZeros && isOfThisJournal;
     }
 
     /** Adds the records of one copy after another to a merge, until it has all up to a position. */

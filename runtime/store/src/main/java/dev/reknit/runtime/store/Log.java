@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failed write or fsync fails the log permanently, since the state of the disk is then unknown
  * ({@link DataFile#force}); every later call throws {@link StoreFailedException}. Positions are consecutive, except
- * that each clean close takes one.
+ * that each clean close and each erasure takes one.
  *
  * <p>Thread-safe. Waiting is not interruptible; the interrupt flag is preserved.
  *
@@ -41,15 +41,15 @@ public final class Log implements AutoCloseable {
     private final LogSettings settings;
     private final long asyncDelayNanos;
     private final StoreEncryption secrets;
-    private final GroupCommitQueue pending;
-    /** The threads that wait for records. Its {@code safe()} is the last durable position. */
+    private final GroupCommitQueue queue;
+    /** The threads that wait for records to become durable. Its {@code safe()} is the last durable position. */
     private final Waiters waiters;
 
     private final LogWriter writer;
     /** Tests whether the calling thread may commit a batch itself, instead of the writer thread. */
     private final Predicate<Batch> claimable;
 
-    private final Thread thread;
+    private final Thread writerThread;
 
     /** Reads single records. It is told of each segment that is added, replaced or deleted. */
     private final FolderAccess access;
@@ -84,7 +84,7 @@ public final class Log implements AutoCloseable {
         waiters = new Waiters(found.next() - 1, () -> outage() != null);
         int salt = Frame.salt(found.id());
         // Callers fill one batch while the other is written.
-        pending = new GroupCommitQueue(
+        queue = new GroupCommitQueue(
                 new Batch(salt, secrets.encrypt(), maxRecordBytes(), settings.batchBytes()),
                 new Batch(salt, secrets.encrypt(), maxRecordBytes(), settings.batchBytes()),
                 settings.batchBytes(),
@@ -97,7 +97,7 @@ public final class Log implements AutoCloseable {
                 secrets,
                 found.id(),
                 found.segment(),
-                pending,
+                queue,
                 waiters,
                 bounds,
                 preparation,
@@ -106,15 +106,16 @@ public final class Log implements AutoCloseable {
                     access.segmentBegun(first, offsets);
                 });
         claimable = writer::isClaimable;
-        thread = IoThread.create("reknit-log-writer " + folder, writer);
+        writerThread = IoThread.create("reknit-log-writer " + folder, writer);
         if (folder instanceof RemoteFolder remote && writerFolder instanceof ResumingFolder resuming) {
             remote.onFailure(writer::fail);
+            // From now on, the writer waits out an outage, and the waiting callers are woken to learn of it.
             resuming.startWaiting(() -> {
                 waiters.wakeForOutage();
-                pending.wakeForOutage();
+                queue.wakeForOutage();
             });
         }
-        thread.start();
+        writerThread.start();
     }
 
     // ---- opening
@@ -142,7 +143,7 @@ public final class Log implements AutoCloseable {
         return open(folder, settings, from, new Reading(from, reader, StoreEncryption.NONE), IoThread.executor());
     }
 
-    /** Opens the log with the given encryption, and an executor that preallocates segments. */
+    /** Opens the log with the reader and encryption of {@code reading}, and an executor that preallocates segments. */
     static Log open(Folder folder, LogSettings settings, long from, Reading reading, Executor preparation) {
         return open(folder, settings, from, reading, preparation, settings.segmentBytes());
     }
@@ -207,8 +208,8 @@ public final class Log implements AutoCloseable {
     public long append(int type, RecordWriter data, Durability durability) {
         Frame.checkType(type);
         boolean awaited = durability != Durability.ASYNC;
-        long position = pending.add(
-                type, data, awaited ? settings.delayNanos(durability) : asyncDelayNanos, awaited, claimable);
+        long position =
+                queue.add(type, data, awaited ? settings.delayNanos(durability) : asyncDelayNanos, awaited, claimable);
         if (position < 0) {
             throw closedOrFailed();
         }
@@ -234,7 +235,7 @@ public final class Log implements AutoCloseable {
     public void awaitDurable(long position, Durability durability) {
         if (waiters.safe() < position) {
             if (durability != Durability.ASYNC) {
-                pending.await(position, settings.delayNanos(durability), claimable);
+                queue.await(position, settings.delayNanos(durability), claimable);
             }
             commitClaimedAndWait(position);
         }
@@ -276,7 +277,7 @@ public final class Log implements AutoCloseable {
     /** As {@link Store#hasten}. */
     void hasten(long position) {
         if (waiters.safe() < position) {
-            pending.hasten(position);
+            queue.hasten(position);
         }
     }
 
@@ -346,9 +347,9 @@ public final class Log implements AutoCloseable {
      */
     public synchronized void erase(RecordEraser eraser) {
         // Only segments that are no longer written can be rewritten. A new segment begins with the next record, so
-        // append one of the type CLOSED, which has no data.
+        // append one without data. The clean-shutdown marker serves for that; the log stays open.
         writer.requestNewSegment();
-        long position = pending.add(Frame.CLOSED, data -> {}, /* delayNanos= */ 0, /* awaited= */ true, claimable);
+        long position = queue.add(Frame.CLOSED, data -> {}, /* delayNanos= */ 0, /* awaited= */ true, claimable);
         if (position < 0) {
             throw closedOrFailed();
         }
@@ -364,6 +365,9 @@ public final class Log implements AutoCloseable {
         }
     }
 
+    /**
+     * Erases records in one segment. Damage is discarded first if it only affects records that compaction has replaced.
+     */
     @GuardedBy("this")
     private void eraseIn(long first, long following, RecordEraser eraser) throws IOException {
         try {
@@ -407,11 +411,11 @@ public final class Log implements AutoCloseable {
             resuming.stopWaiting();
         }
         access.close();
-        pending.close();
+        queue.close();
         boolean interrupted = false;
-        while (thread.isAlive()) {
+        while (writerThread.isAlive()) {
             try {
-                thread.join();
+                writerThread.join();
             } catch (InterruptedException e) {
                 interrupted = true;
             }

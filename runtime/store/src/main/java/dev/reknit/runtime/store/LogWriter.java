@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * once the current one is half full.
  *
  * <p>Waking this thread, and being woken by it, costs about half as much as a fast fsync. A caller that finds the
- * journal idle therefore commits a small batch itself. Only the writer thread begins a segment.
+ * journal idle therefore <em>claims</em> a small batch, and commits it itself. Only the writer thread begins a segment.
  *
  * <p>A batch is committed in one of four ways:
  *
  * <ul>
  *   <li>{@link #commit}, on the writer thread, for a local folder.
- *   <li>{@link #commitAfter}, on the writer thread, for a remote folder, which may have earlier staged records.
+ *   <li>{@link #commitWithStaged}, on the writer thread, for a remote folder, which may have earlier staged records.
  *   <li>{@link #commitClaimed}, on the thread of a caller that has claimed the batch.
  *   <li>{@link #takeOver}, on the writer thread, after such a caller has failed.
  * </ul>
@@ -43,7 +43,7 @@ final class LogWriter implements Runnable {
     /** The id of the log, which each segment has in its header. */
     private final long id;
 
-    private final GroupCommitQueue pending;
+    private final GroupCommitQueue queue;
     private final Waiters waiters;
     private final JournalBounds bounds;
     private final Executor preparation;
@@ -65,7 +65,7 @@ final class LogWriter implements Runnable {
     /** The preallocation of the next segment; null if none has been started. */
     private @Nullable FutureTask<DataFile> prepared;
     /** The position of the last record that was written, which may not be durable yet. */
-    private long written;
+    private long lastWritten;
 
     /** The duration of the last fsync. */
     private long forceNanos;
@@ -87,7 +87,7 @@ final class LogWriter implements Runnable {
             StoreEncryption secrets,
             long id,
             Segment segment,
-            GroupCommitQueue pending,
+            GroupCommitQueue queue,
             Waiters waiters,
             JournalBounds bounds,
             Executor preparation,
@@ -97,7 +97,7 @@ final class LogWriter implements Runnable {
         this.secrets = secrets;
         this.id = id;
         this.segment = segment;
-        this.pending = pending;
+        this.queue = queue;
         this.waiters = waiters;
         this.bounds = bounds;
         this.preparation = preparation;
@@ -110,8 +110,8 @@ final class LogWriter implements Runnable {
     @Override
     public void run() {
         try {
-            for (Batch batch = pending.take(); batch != null; batch = pending.take()) {
-                Throwable claimFailure = pending.claimFailure();
+            for (Batch batch = queue.take(); batch != null; batch = queue.take()) {
+                Throwable claimFailure = queue.claimFailure();
                 if (claimFailure != null) {
                     if (!takeOver(batch, claimFailure)) {
                         fail(claimFailure);
@@ -120,10 +120,10 @@ final class LogWriter implements Runnable {
                 } else if (staged == null) {
                     commit(batch, /* mayBeginSegment= */ true);
                 } else {
-                    commitAfter(staged, batch);
+                    commitWithStaged(staged, batch);
                 }
                 prepareNext();
-                pending.finishTaken();
+                queue.finishTaken();
             }
         } catch (Throwable e) {
             fail(e);
@@ -161,18 +161,18 @@ final class LogWriter implements Runnable {
 
     /** Commits the batch that the current thread has claimed, if any. The writer thread handles a failure. */
     void commitClaimed() {
-        Batch batch = pending.fetchClaimed();
+        Batch batch = queue.fetchClaimed();
         if (batch == null) {
             return;
         }
         try {
             commit(batch, /* mayBeginSegment= */ false);
             prepareNext();
-            pending.finishClaimed();
+            queue.finishClaimed();
         } catch (IOException | RuntimeException | VirtualMachineError e) {
-            pending.abandonClaimed(e);
+            queue.abandonClaimed(e);
         } catch (Error stopped) {
-            pending.abandonClaimed(stopped);
+            queue.abandonClaimed(stopped);
             throw stopped;
         }
     }
@@ -188,7 +188,7 @@ final class LogWriter implements Runnable {
             return false;
         }
         allowsDirectCommits = false;
-        written = batch.written();
+        lastWritten = batch.written();
         force();
         acknowledge();
         return true;
@@ -197,16 +197,16 @@ final class LogWriter implements Runnable {
     // ---- staged records
 
     /** Commits the staged records, and then a batch. The batch shares their commit if it can be staged too. */
-    private void commitAfter(StagedRecords earlier, Batch batch) throws IOException {
+    private void commitWithStaged(StagedRecords earlier, Batch batch) throws IOException {
         // The batch is empty if callers have staged all its records.
-        boolean isStaged = batch.isEmpty() || (!wantsNewSegment && earlier.add(batch));
+        boolean isStaged = batch.isEmpty() || tryStage(earlier, batch);
         LogTail tail = earlier.tail();
         if (tail != null) {
             segment.write(tail);
-            written = tail.position();
+            lastWritten = tail.position();
             force();
-            pending.written(forceNanos);
-            tail.committed(/* ifFirst= */ () -> {});
+            queue.noteFsync(forceNanos);
+            tail.committed(/* ifFirst= */ () -> {}); // Acknowledges the records.
         }
         if (!isStaged) {
             commit(batch, /* mayBeginSegment= */ true);
@@ -214,13 +214,18 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** As {@link Store#tail}. May be called by any thread. */
+    /** Stages a batch. Returns false instead if a new segment is requested, or the batch cannot extend the tail. */
+    private boolean tryStage(StagedRecords earlier, Batch batch) {
+        return !wantsNewSegment && earlier.add(batch);
+    }
+
+    /** Stages the queued records, and returns the tail if it reaches a position; else null. Any thread may call it. */
     @Nullable
     LogTail tail(long position) {
         if (staged == null || failure.isSet()) {
             return null;
         }
-        pending.offer(batch -> !wantsNewSegment && staged.add(batch));
+        queue.offer(batch -> tryStage(staged, batch));
         LogTail tail = staged.tail();
         return tail != null && tail.position() >= position ? tail : null;
     }
@@ -234,17 +239,18 @@ final class LogWriter implements Runnable {
     private void commit(Batch batch, boolean mayBeginSegment) throws IOException {
         batch.beginWriting();
         while (!batch.isWritten()) {
-            long before = batch.written();
+            long writtenBefore = batch.written();
             // Write the records that fit. A requested new segment is treated as if this one were full.
-            segment.write(batch.cut(mayBeginSegment && takeNewSegmentRequest() ? 0 : segment.room()));
-            written = batch.written();
-            if (written > before) {
+            boolean endsSegment = mayBeginSegment && takeNewSegmentRequest();
+            segment.write(batch.cut(endsSegment ? 0 : segment.room()));
+            lastWritten = batch.written();
+            if (lastWritten > writtenBefore) {
                 force();
                 acknowledge();
             }
             if (!batch.isWritten()) {
-                segment = nextSegment(written + 1);
-                bounds.extendTo(written + 1);
+                segment = nextSegment(lastWritten + 1);
+                bounds.extendTo(lastWritten + 1);
             }
         }
     }
@@ -272,12 +278,12 @@ final class LogWriter implements Runnable {
 
     /** Announces the end of an fsync ahead of its acknowledgement, so that a single waiting thread wakes early. */
     private void wakeEarly() {
-        waiters.soonUpTo(written);
+        waiters.soonUpTo(lastWritten);
     }
 
     private void acknowledge() {
-        pending.written(forceNanos);
-        waiters.durableUpTo(written);
+        queue.noteFsync(forceNanos);
+        waiters.durableUpTo(lastWritten);
     }
 
     // ---- preallocating segments
@@ -348,7 +354,7 @@ final class LogWriter implements Runnable {
     /** Fails the log. A remote folder calls this from any thread. Needs no heap. */
     void fail(Throwable cause) {
         failure.set(cause);
-        pending.fail();
+        queue.fail();
     }
 
     private String describe(Throwable cause) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store that applications open by name. It applies the {@link OnFailure} policy, checks fencing tokens, and retains
- * the part of the journal that a backup still needs.
+ * the part of the journal that a backup still needs. A fencing token is a record that rejects the writes of a lock's
+ * former holder; {@link FencingTokens} adds these records and hides them from readers.
  */
 final class NamedStore extends ForwardingStore {
     /** The value from which positions are assigned to records that are not saved. It is above every real position. */
@@ -24,12 +25,12 @@ final class NamedStore extends ForwardingStore {
     private final AtomicBoolean reported = new AtomicBoolean();
 
     /** The number of records dropped since the store failed, if objects continue in memory. */
-    private final AtomicLong unsaved = new AtomicLong();
+    private final AtomicLong droppedRecords = new AtomicLong();
 
     /** The position from which the journal is retained; {@link Long#MAX_VALUE} until {@link #keepFrom}. */
     private volatile long keptFrom = Long.MAX_VALUE;
 
-    /** The segment that this process has last recorded as the {@link RecoveryStart}. */
+    /** The oldest segment that recovery needs, as this process has last recorded it with {@link RecoveryStart}. */
     private volatile long recoveryStart;
 
     NamedStore(String name, Store store, OnFailure onFailure, Environment environment) {
@@ -49,17 +50,17 @@ final class NamedStore extends ForwardingStore {
             try {
                 return Lease.isAnyHeld() ? tokens.append(type, data, durability) : store.append(type, data, durability);
             } catch (StoreFailedException e) {
-                ended(e);
+                applyFailurePolicy(e);
             }
         }
-        return UNSAVED + unsaved.incrementAndGet();
+        return UNSAVED + droppedRecords.incrementAndGet();
     }
 
     /** Applies the failure policy if the store had already failed when it was opened. */
     void reportIfFailed() {
         StoreFailedException failure = store.failure();
         if (failure != null) {
-            ended(failure);
+            applyFailurePolicy(failure);
         }
     }
 
@@ -68,7 +69,7 @@ final class NamedStore extends ForwardingStore {
     }
 
     /** Reports a failure once, and rethrows it unless objects continue in memory. */
-    private void ended(StoreFailedException failure) {
+    private void applyFailurePolicy(StoreFailedException failure) {
         boolean inMemory = onFailure == OnFailure.MEMORY;
         if (!store.isStandby() && !reported.getAndSet(true)) {
             environment.publish(new StoreEvent.Ended(name, store.toString(), inMemory, failure));
@@ -84,7 +85,7 @@ final class NamedStore extends ForwardingStore {
             try {
                 store.awaitDurable(position, durability);
             } catch (StoreFailedException e) {
-                ended(e);
+                applyFailurePolicy(e);
             }
         }
     }

@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All data files are opened, and the end of the journal is fixed, between two equal listings of the folder. So the
  * journal extends to the position of every snapshot, and refers to no absent snapshot. An open file stays readable
- * after it is deleted.
+ * after it is deleted. Records that are appended later are hidden: they read as zeros.
  */
 final class PinnedFolder extends ReadFolder {
     private static final int MAX_ATTEMPTS = 2_000;
 
     /** The time to wait for a record that is being written to become valid. */
     private static final long WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Stands for the first position of no segment. */
+    private static final long NO_SEGMENT = 0;
 
     /** An {@link #end} that hides nothing. */
     private static final long WHOLE_FILE = Long.MAX_VALUE;
@@ -35,8 +38,8 @@ final class PinnedFolder extends ReadFolder {
 
     private List<String> names = List.of();
 
-    /** The first position of the newest segment; 0 if there is no segment, or its header is damaged. */
-    private long newest;
+    /** The first position of the segment to which {@link #end} refers: the newest one, if its header is intact. */
+    private long newest = NO_SEGMENT;
 
     /** The offset from which the newest segment reads as 0. */
     private long end;
@@ -77,7 +80,7 @@ final class PinnedFolder extends ReadFolder {
         } catch (NoSuchFileException deleted) {
             return false;
         }
-        findEnd();
+        advanceEnd();
         return stableNames().equals(listed);
     }
 
@@ -93,14 +96,14 @@ final class PinnedFolder extends ReadFolder {
             }
         }
         if (hasNewSegment) {
-            newest = 0; // Makes findEnd start over.
+            newest = NO_SEGMENT; // The end was found in a file that is now closed.
         }
     }
 
     /**
-     * Opens the data files that are not open yet. An erasure removes the records of a deleted object, and last the
-     * tombstone that marks it as deleted. So if a newer file lacks the tombstone, the older files that are opened after
-     * it lack the records too, and the object cannot reappear.
+     * Opens the data files that are not open yet. A concurrent erasure first removes the records of a deleted object,
+     * and then the newer record that marks it as deleted. If the oldest file were opened first, this method could get
+     * an old file from before the erasure and a new one from after it, and the object would reappear.
      */
     private void openNewestFirst(List<String> listed) throws IOException {
         for (int i = listed.size() - 1; i >= 0; i--) {
@@ -116,9 +119,9 @@ final class PinnedFolder extends ReadFolder {
     }
 
     /** Moves {@link #end} past the valid records of the newest segment, from where the last attempt has left it. */
-    private void findEnd() throws IOException {
+    private void advanceEnd() throws IOException {
         List<Long> segments = Segments.in(this);
-        long last = segments.isEmpty() ? 0 : segments.get(segments.size() - 1);
+        long last = segments.isEmpty() ? NO_SEGMENT : segments.get(segments.size() - 1);
         if (last != newest) {
             newest = last;
             end = FileHeader.BYTES;
@@ -126,7 +129,7 @@ final class PinnedFolder extends ReadFolder {
         }
         Frames frames = framesAtEnd();
         if (frames == null) {
-            newest = 0;
+            newest = NO_SEGMENT;
             return;
         }
         while (frames.next()) {
@@ -174,7 +177,7 @@ final class PinnedFolder extends ReadFolder {
         if (file == null) {
             return folder.open(name);
         }
-        boolean isNewestSegment = newest != 0 && name.equals(Segments.name(newest));
+        boolean isNewestSegment = newest != NO_SEGMENT && name.equals(Segments.name(newest));
         return new FilePrefix(file, isNewestSegment ? end : WHOLE_FILE, /* ownsFile= */ false);
     }
 

@@ -68,12 +68,12 @@ final class RecordComparison {
                 DataFile copyFile = copy.open(copyHeader.file())) {
             Frames own = framesOf(file, header);
             Frames copied = framesOf(copyFile, copyHeader);
-            boolean hasCopied = copied.nextIntact(Long.MAX_VALUE);
+            boolean copyHasRecord = copied.nextIntact(Long.MAX_VALUE);
             while (own.nextIntact(Long.MAX_VALUE)) {
-                while (hasCopied && copied.nextSequence() < own.nextSequence()) {
-                    hasCopied = copied.nextIntact(Long.MAX_VALUE);
+                while (copyHasRecord && copied.nextSequence() < own.nextSequence()) {
+                    copyHasRecord = copied.nextIntact(Long.MAX_VALUE);
                 }
-                boolean isInBoth = hasCopied && copied.nextSequence() == own.nextSequence();
+                boolean isInBoth = copyHasRecord && copied.nextSequence() == own.nextSequence();
                 // A record without data in the copy contradicts nothing.
                 if (isInBoth && copied.type() != Frame.CLOSED && !isErased(own, copied) && !isSame(own, copied)) {
                     return false;

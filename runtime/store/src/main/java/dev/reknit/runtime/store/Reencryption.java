@@ -24,12 +24,13 @@ final class Reencryption extends InputStream {
     private final long end;
 
     /** The unread part of the header or of a record. */
-    private ByteBuffer next;
+    private ByteBuffer part;
 
-    /** The offset of that part; zeros precede it. */
+    /** The offset at which that part begins. The stream has zeros up to there. */
     private long partOffset;
 
-    private long offset;
+    /** The number of bytes that have been read. */
+    private long streamOffset;
 
     Reencryption(DataFile file, FileHeader header, long end, StoreEncryption secrets) {
         FileHeader changed = secrets.withCurrentKey(header);
@@ -40,7 +41,7 @@ final class Reencryption extends InputStream {
         frames = new Frames(file, end, header.id(), firstRecord);
         former = Objects.requireNonNull(secrets.cipher(header));
         current = Objects.requireNonNull(secrets.cipher(changed));
-        next = changed.bytes();
+        part = changed.bytes();
     }
 
     @Override
@@ -51,22 +52,23 @@ final class Reencryption extends InputStream {
 
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
-        if (offset == end) {
+        if (streamOffset == end) {
             return -1;
         }
-        if (!next.hasRemaining() && offset >= partOffset) {
+        if (!part.hasRemaining() && streamOffset >= partOffset) {
             advance();
         }
-        int count = (int) Math.min(length, offset < partOffset ? partOffset - offset : next.remaining());
-        if (offset < partOffset) {
+        int count = (int) Math.min(length, streamOffset < partOffset ? partOffset - streamOffset : part.remaining());
+        if (streamOffset < partOffset) {
             Arrays.fill(into, from, from + count, (byte) 0);
         } else {
-            next.get(into, from, count);
+            part.get(into, from, count);
         }
-        offset += count;
+        streamOffset += count;
         return count;
     }
 
+    /** Makes the next intact record the current part, under the current key. After the last one, only zeros follow. */
     private void advance() throws IOException {
         if (!frames.nextIntact(Long.MAX_VALUE)) {
             partOffset = end;
@@ -75,18 +77,18 @@ final class Reencryption extends InputStream {
         ByteBuffer stored = frames.stored();
         int length = stored.remaining() - Frame.HEADER;
         partOffset = frames.nextOffset() - Frame.size(length); // The cursor is already behind the record.
-        next = ByteBuffer.allocate(Frame.size(length)).put(stored).clear();
-        int form = Frame.form(next, 0);
+        part = ByteBuffer.allocate(Frame.size(length)).put(stored).clear();
+        int form = Frame.form(part, 0);
         if ((form & Frame.ENCRYPTED) != 0) {
             try {
                 ByteBuffer plain = former.decrypt(
-                        Frame.sequence(next, 0), Frame.type(next, 0), form, next.slice(Frame.HEADER, length));
-                next.put(Frame.HEADER + FileCipher.NONCE, plain, 0, plain.remaining());
+                        Frame.sequence(part, 0), Frame.type(part, 0), form, part.slice(Frame.HEADER, length));
+                part.put(Frame.HEADER + FileCipher.NONCE, plain, 0, plain.remaining());
             } catch (GeneralSecurityException e) {
                 throw new IOException(header.file() + " cannot be decrypted", e);
             }
-            current.encryptWithItsNonce(next);
+            current.encryptWithItsNonce(part);
         }
-        next.clear().limit((int) Math.min(next.capacity(), end - partOffset)); // The padding may exceed the end.
+        part.clear().limit((int) Math.min(part.capacity(), end - partOffset)); // The padding may exceed the end.
     }
 }

@@ -32,7 +32,7 @@ public final class Repair {
     private static final int CHUNK = 1 << 20;
 
     private final Folder folder;
-    private final List<String> setAside = new ArrayList<>();
+    private final List<String> asideNames = new ArrayList<>();
 
     private Repair(Folder folder) {
         this.folder = folder;
@@ -151,8 +151,8 @@ public final class Repair {
         try {
             RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
             List<String> files = new ArrayList<>(damagedSnapshots(found));
-            step.useless().forEach(each -> files.add(each.name()));
-            step.behind().forEach(each -> files.add(each.name()));
+            step.targets().forEach(each -> files.add(each.name()));
+            step.afterDamage().forEach(each -> files.add(each.name()));
             return new Plan(step.first(), step.last(), files);
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
@@ -160,7 +160,7 @@ public final class Repair {
     }
 
     /**
-     * Repairs a store.
+     * Repairs a store by discarding its damaged data.
      *
      * @param folder the folder of the store, which nobody else may have open
      * @throws StoreException if a file cannot be read or written; the store is then no more damaged than before
@@ -178,12 +178,12 @@ public final class Repair {
             }
             Verification before = Verification.of(folder);
             if (before.isDamaged()) {
-                RecoveryStart.delete(folder);
+                RecoveryStart.delete(folder); // That note relies on snapshots that may be discarded now.
                 repair.setAsideSnapshots(before);
                 repair.repairLog(before);
                 JournalBounds.reset(folder);
             }
-            return new Report(before, Verification.of(folder), repair.setAside);
+            return new Report(before, Verification.of(folder), repair.asideNames);
         } catch (IOException e) {
             throw new StoreException("Cannot repair the store in " + folder + ": " + Advice.on(e) + ".", e);
         }
@@ -204,17 +204,16 @@ public final class Repair {
 
     private void repairLog(Verification found) throws IOException {
         RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
-        // behind() has the segments after the damage, which are set aside newest first. useless() has the segments to
-        // which the chosen action then applies.
-        for (int i = step.behind().size() - 1; i >= 0; i--) {
-            setAside(step.behind().get(i).name());
+        // The newest segment goes first, so that an interrupted repair leaves a store that is still seen as damaged.
+        for (int i = step.afterDamage().size() - 1; i >= 0; i--) {
+            setAside(step.afterDamage().get(i).name());
         }
         switch (step.kind()) {
             case NOTHING -> {}
-            case CUT_OFF -> cutOff(step.useless().get(0));
-            case START_OVER -> startOver(step.useless(), step.first());
+            case CUT_OFF -> cutOff(step.targets().get(0));
+            case START_OVER -> startOver(step.targets(), step.first());
             case SET_ASIDE -> {
-                for (SegmentScan each : step.useless()) {
+                for (SegmentScan each : step.targets()) {
                     setAside(each.name());
                 }
             }
@@ -226,21 +225,21 @@ public final class Repair {
      * position. The new segment is created before the old ones are set aside, so that a retry finds it and the folder
      * always has a segment.
      */
-    private void startOver(List<SegmentScan> useless, long next) throws IOException {
+    private void startOver(List<SegmentScan> replaced, long next) throws IOException {
         // The new segment may get the name of the last old one, which is then copied instead of renamed.
         boolean overwritesLast =
-                !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
+                !replaced.isEmpty() && replaced.get(replaced.size() - 1).first() == next;
         if (overwritesLast) {
             String name = Segments.name(next);
             try (DataFile file = folder.open(name)) {
-                copy(file, unusedName(name + ASIDE));
+                copyAside(file, unusedName(name + ASIDE));
             }
         }
         Segments.deleteTemporary(folder);
-        FileHeader header = header(useless, next);
+        FileHeader header = header(replaced, next);
         Segments.publish(folder, Segments.prepare(folder, (int) header.extent()), header, null)
                 .close();
-        for (SegmentScan each : overwritesLast ? useless.subList(0, useless.size() - 1) : useless) {
+        for (SegmentScan each : overwritesLast ? replaced.subList(0, replaced.size() - 1) : replaced) {
             setAside(each.name());
         }
     }
@@ -262,14 +261,14 @@ public final class Repair {
     private void cutOff(SegmentScan cut) throws IOException {
         long bytes = Objects.requireNonNull(cut.header()).extent();
         try (DataFile file = folder.open(cut.name())) {
-            copy(file, unusedName(cut.name() + ASIDE));
+            copyAside(file, unusedName(cut.name() + ASIDE));
             Segments.zero(file, cut.end(), bytes);
             file.force();
         }
         Environment.current().publish(StoreCode.REPAIR_JOURNAL_TRUNCATED.at(folder, cut.name(), cut.next() - 1));
     }
 
-    private void copy(DataFile from, String name) throws IOException {
+    private void copyAside(DataFile from, String name) throws IOException {
         try (DataFile to = folder.create(name)) {
             ByteBuffer bytes = ByteBuffer.allocateDirect(CHUNK);
             for (long at = 0; from.read(at, bytes.clear()) > 0; ) {
@@ -280,14 +279,14 @@ public final class Repair {
             to.force();
         }
         folder.sync();
-        setAside.add(name);
+        asideNames.add(name);
     }
 
     private void setAside(String name) throws IOException {
         String aside = unusedName(name + ASIDE);
         folder.rename(name, aside);
         folder.sync();
-        setAside.add(aside);
+        asideNames.add(aside);
         Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(folder, name, aside));
     }
 

@@ -5,13 +5,13 @@ import java.util.List;
 /**
  * The plan for repairing the segments of a journal.
  *
- * @param behind the segments after the damage. They are quarantined first, newest first, so that an interrupted repair
- *     leaves a store that is still detected as damaged, and is repaired again
- * @param useless the segments to which the action then applies
+ * @param afterDamage the segments after the damage. They are quarantined first, newest first, so that an interrupted
+ *     repair leaves a store that is still detected as damaged, and is repaired again
+ * @param targets the segments to which the action then applies
  * @param first the first position of the repaired journal
  * @param last the last position of the repaired journal
  */
-record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless, long first, long last) {
+record RepairStep(Kind kind, List<SegmentScan> afterDamage, List<SegmentScan> targets, long first, long last) {
     /** The action of a repair. */
     enum Kind {
         NOTHING,
@@ -63,15 +63,15 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
 
     private static RepairStep cut(List<SegmentScan> segments, int damaged, long reach) {
         SegmentScan cut = segments.get(damaged);
-        List<SegmentScan> behind = segments.subList(damaged + 1, segments.size());
+        List<SegmentScan> afterDamage = segments.subList(damaged + 1, segments.size());
         long first = segments.get(0).first();
         if (cut.header() != null && cut.next() > reach) {
-            return new RepairStep(Kind.CUT_OFF, behind, List.of(cut), first, cut.next() - 1);
+            return new RepairStep(Kind.CUT_OFF, afterDamage, List.of(cut), first, cut.next() - 1);
         }
         if (cut.next() <= reach || damaged == 0) {
             long next = Math.max(cut.next(), reach + 1);
-            return new RepairStep(Kind.START_OVER, behind, segments.subList(0, damaged + 1), next, next - 1);
+            return new RepairStep(Kind.START_OVER, afterDamage, segments.subList(0, damaged + 1), next, next - 1);
         }
-        return new RepairStep(Kind.SET_ASIDE, behind, List.of(cut), first, cut.first() - 1);
+        return new RepairStep(Kind.SET_ASIDE, afterDamage, List.of(cut), first, cut.first() - 1);
     }
 }

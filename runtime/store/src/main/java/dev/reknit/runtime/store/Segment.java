@@ -8,18 +8,21 @@ import org.jspecify.annotations.Nullable;
  * The segment that is currently written to. Used by the thread that commits, and by {@link StagedRecords} under
  * its lock.
  *
- * <p>Records are usually appended by {@link #write(ByteBuffer)}. Staged records take two steps instead: {@link
- * #reserve} assigns their offsets, and {@link #write(LogTail)} writes them.
+ * <p>Records are usually appended by {@link #write(ByteBuffer)}. Records that a caller may commit in its own
+ * transaction are <em>staged</em>, and take two steps instead: {@link #reserve} assigns their offsets, and
+ * {@link #write(LogTail)} writes them.
  */
 final class Segment implements AutoCloseable {
     private final String name;
     private final DataFile file;
-    private final long bytes;
+    private final long capacity;
     private final @Nullable FileCipher cipher;
     private final SegmentOffsets offsets;
+
+    /** The offset after the last record that was written or reserved. */
     private long end;
 
-    /** The offset of the last write that was begun, and the position of its first record. */
+    /** For {@link #rewrite}: the offset of the last write that was begun, and the position of its first record. */
     private long lastOffset;
 
     private long lastPosition;
@@ -30,7 +33,7 @@ final class Segment implements AutoCloseable {
         this.name = header.file();
         this.file = file;
         this.end = end;
-        this.bytes = header.extent();
+        this.capacity = header.extent();
         this.cipher = cipher;
     }
 
@@ -52,11 +55,11 @@ final class Segment implements AutoCloseable {
 
     /** Returns the number of bytes that still fit into this segment. */
     long room() {
-        return bytes - end;
+        return capacity - end;
     }
 
     boolean isHalfFull() {
-        return end > bytes / 2;
+        return end > capacity / 2;
     }
 
     void write(ByteBuffer records) throws IOException {

@@ -50,8 +50,9 @@ final class SegmentMerge implements AutoCloseable {
             long position = frames.nextSequence() - 1;
             int bytes = Frame.size(frames.stored().remaining() - Frame.HEADER);
             Located known = records.get(position);
-            // The place of a record is its distance from the last record that was durable when it was written.
-            provenDurable = Math.max(provenDurable, position - frames.place());
+            // A record's place is its distance from the last record that was durable when it was written.
+            long durableWhenWritten = position - frames.place();
+            provenDurable = Math.max(provenDurable, durableWhenWritten);
             if ((known == null || known.isLost) && isAuthentic(frames, contents)) {
                 records.put(position, new Located(file, (int) frames.nextOffset() - bytes, bytes, frames.isLost()));
             }
@@ -65,7 +66,7 @@ final class SegmentMerge implements AutoCloseable {
     private boolean isAuthentic(Frames frames, Contents contents) {
         try {
             if (secrets.encrypt() && frames.type() != Frame.CLOSED) {
-                frames.data(contents);
+                frames.data(contents); // Throws if the authentication tag is wrong.
             }
             return true;
         } catch (Contents.AlteredException altered) {
@@ -144,6 +145,7 @@ final class SegmentMerge implements AutoCloseable {
                 record.file.read(record.offset, out.slice(at, bytes));
                 out.position(at + bytes);
             } else {
+                // A placeholder is a mark without data. Its place of 1 states that the record before it is durable.
                 out.position(at + bytes);
                 Frame.seal(out, at, position, /* place= */ 1, Frame.CLOSED, Frame.LOST, salt, scratch);
             }

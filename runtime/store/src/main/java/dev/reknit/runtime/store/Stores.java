@@ -54,7 +54,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * The ordinary stores, which {@link #named} opens from the configuration or {@link #bind} supplies. The stores of
      * single objects of a shared store are registered here too, by {@link #add} and {@link #addMovable}.
      */
-    private final Map<String, Store> open = new LinkedHashMap<>();
+    private final Map<String, Store> ordinary = new LinkedHashMap<>();
 
     /** The results of {@link #shared(String, ClassLoader)}, by name; empty for a store that is not shared. */
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
@@ -112,7 +112,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @throws StoreException if it cannot be opened; the next call tries again
      */
     public synchronized Store named(String name, @Nullable ClassLoader loader) {
-        Store known = open.get(name);
+        Store known = ordinary.get(name);
         return known != null ? known : register(name, openPrepared(name, prepareOpening(name, loader)));
     }
 
@@ -123,7 +123,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized boolean openIfExists(String name, @Nullable ClassLoader loader) {
-        if (!open.containsKey(name)) {
+        if (!ordinary.containsKey(name)) {
             Opening opening = prepareOpening(name, loader);
             if (!opening.provider.exists(opening.settings)) {
                 return false;
@@ -141,9 +141,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @throws IllegalStateException if a store of that name already exists
      */
     public synchronized void bind(String name, Store store) {
-        if (open.containsKey(name)) {
+        if (ordinary.containsKey(name)) {
             throw new IllegalStateException(
-                    "There is a store " + name + " already, in " + open.get(name) + ". Bind before its first use.");
+                    "There is a store " + name + " already, in " + ordinary.get(name) + ". Bind before its first use.");
         }
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         environment.configuration().checkReadable("store " + name, loader);
@@ -159,14 +159,14 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private Store register(String name, Store store) {
         assert Thread.holdsLock(this);
-        open.put(name, store);
+        ordinary.put(name, store);
         addHook();
         return store;
     }
 
     /** The stores that are open, by name. */
     public synchronized Map<String, Store> open() {
-        return new LinkedHashMap<>(open);
+        return new LinkedHashMap<>(ordinary);
     }
 
     /**
@@ -175,7 +175,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized void keepLog(String name, long position) {
-        if (open.get(name) instanceof NamedStore store) {
+        if (ordinary.get(name) instanceof NamedStore store) {
             store.keepFrom(position);
         }
     }
@@ -184,7 +184,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public void close(String name) {
         Store store;
         synchronized (this) {
-            store = open.remove(name);
+            store = ordinary.remove(name);
             bound.remove(name);
         }
         if (store != null) {
@@ -203,7 +203,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized @Nullable SharedStore shared(String name, @Nullable ClassLoader loader) {
-        if (open.containsKey(name)) {
+        if (ordinary.containsKey(name)) {
             return null;
         }
         Optional<SharedStore> known = shared.get(name);
@@ -224,7 +224,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized @Nullable ReplicatedStore replicated(String name, @Nullable ClassLoader loader) {
-        if (open.containsKey(name)) {
+        if (ordinary.containsKey(name)) {
             return null;
         }
         Optional<ReplicatedStore> known = replicated.get(name);
@@ -237,7 +237,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                 known.get().close();
                 throw settings.refused(JOIN, "a cluster cannot commit with a database. Remove the property");
             }
-            replicated.put(name, known);
+            replicated.put(name, known); // No addHook: a replicated store registers its own shutdown hook.
         }
         return known.orElse(null);
     }
@@ -318,7 +318,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
-    /** Checks that a name may be opened, notes whether it joins transactions, and returns its settings. */
+    /**
+     * The first step for all three kinds of store. Checks that a name may be opened, notes whether it joins
+     * transactions, and returns its settings.
+     */
     private StoreSettings beginOpening(
             String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
         if (toBindAgain.contains(name)) {
@@ -369,8 +372,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Lets the decorators validate their settings for a shared store, which they do not wrap. Closes the store on
-     * failure.
+     * Lets each decorator reject its settings for a shared or replicated store, which it cannot wrap. Closes the store
+     * if one does.
      */
     private static void validateWithoutDecorating(StoreSettings settings, Runnable close) {
         try {
@@ -409,17 +412,18 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private StoreSettings settings(String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
-        return new StoreSettings(name, "", words(providers), loader, configuration(name, loader));
+        return new StoreSettings(name, "", words(providers), loader, useConfiguration(name, loader));
     }
 
     /**
      * Returns the settings of a part of a store: {@code reknit.store.<name>.<part>.<word>}.
      *
+     * @param words the names of the part's settings
      * @param loader the class loader whose {@code reknit.properties} also applies
      * @hidden Internal; not part of the API.
      */
     public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
-        return new StoreSettings(name, part + ".", words, loader, configuration(name, loader));
+        return new StoreSettings(name, part + ".", words, loader, useConfiguration(name, loader));
     }
 
     /**
@@ -433,7 +437,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /** Marks the name as used, and returns its configuration, which has only a folder if the store is redirected. */
-    private Configuration configuration(String name, @Nullable ClassLoader loader) {
+    private Configuration useConfiguration(String name, @Nullable ClassLoader loader) {
         unusedSettings.used(name, loader);
         Configuration configured = environment.configuration();
         Function<StoreSettings, @Nullable Path> folders = redirection;
@@ -530,10 +534,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     @Override
     public void close() {
         unusedSettings.report();
-        for (Runnable each : tasks(beforeClosing)) {
+        for (Runnable each : tasksIfInUse(beforeClosing)) {
             runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
-        for (Map.Entry<String, Store> each : removeOpen().entrySet()) {
+        for (Map.Entry<String, Store> each : removeOrdinary().entrySet()) {
             runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
         }
         removeShared().forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
@@ -563,7 +567,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public void end() {
         unusedSettings.report();
-        for (Runnable each : tasks(atEnd)) {
+        for (Runnable each : tasksIfInUse(atEnd)) {
             runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
         open().forEach((name, store) -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::end));
@@ -593,15 +597,15 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /** Returns a copy of the tasks, or none if no ordinary or shared store is open. */
-    private synchronized List<Runnable> tasks(List<Runnable> registered) {
-        return open.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty)
+    private synchronized List<Runnable> tasksIfInUse(List<Runnable> registered) {
+        return ordinary.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty)
                 ? List.of()
                 : List.copyOf(registered);
     }
 
-    private synchronized Map<String, Store> removeOpen() {
-        Map<String, Store> all = new LinkedHashMap<>(open);
-        open.clear();
+    private synchronized Map<String, Store> removeOrdinary() {
+        Map<String, Store> all = new LinkedHashMap<>(ordinary);
+        ordinary.clear();
         bound.clear();
         return all;
     }
@@ -642,7 +646,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * application alive.
      */
     private synchronized void removeHook() {
-        if (hook != null && open.isEmpty()) {
+        if (hook != null && ordinary.isEmpty()) {
             hook.remove();
             hook = null;
         }

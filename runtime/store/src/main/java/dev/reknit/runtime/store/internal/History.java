@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ancestry of a store's journal, like a timeline of PostgreSQL. A restore, a takeover and a copy reuse positions
- * and file names that another copy of the store may have used for other data. So each of them begins a branch with a
- * random id. Two copies have the same records up to the position at which their histories part. Immutable.
+ * and file names that another copy of the store may have used for other data. So each of them begins a <em>branch</em>
+ * with a random id, which is also the id of the history that ends with that branch. Two copies have the same records up
+ * to the position at which their histories part. Immutable.
  *
  * <p>A branch <em>replaces</em> its ancestors, and the other histories that its operation has found in copies of the
  * store. Together they are its {@link #predecessors}. It <em>supersedes</em> a predecessor if it is <em>promoted</em>,
@@ -61,7 +62,7 @@ public record History(List<Branch> branches) {
      * @param asOf it has all calls that were acknowledged before this time; the epoch if that is unknown
      * @param began the time at which it became the store's history, by the clock of one host; only for selecting the
      *     history of a moment
-     * @param lacksErased whether a later erasure in the parent has removed records up to the position
+     * @param lacksErased whether it lacks some of the shared records, because the parent has erased them later
      * @param replaced the ids of the histories that it replaces, besides its ancestors and those that they replace
      */
     public record Branch(
@@ -119,8 +120,8 @@ public record History(List<Branch> branches) {
                 nextBeginning(),
                 cause,
                 /* lacksErased= */ false,
-                tail(List.copyOf(replaced), MAX_REPLACED)));
-        return new History(tail(kept, MAX_BRANCHES));
+                newest(List.copyOf(replaced), MAX_REPLACED)));
+        return new History(newest(kept, MAX_BRANCHES));
     }
 
     /** Returns the ids of this history and of others, each after its {@link #predecessors}. */
@@ -134,7 +135,7 @@ public record History(List<Branch> branches) {
         return ids;
     }
 
-    private static <T> List<T> tail(List<T> all, int limit) {
+    private static <T> List<T> newest(List<T> all, int limit) {
         return List.copyOf(all.subList(Math.max(0, all.size() - limit), all.size()));
     }
 
@@ -193,6 +194,7 @@ public record History(List<Branch> branches) {
 
     /** Returns the last position at which two histories have the same record; the maximum if they are equal. */
     public long sharedWith(History other) {
+        // Each common ancestor is shared up to the position at which the first of the two has left it.
         Map<Long, Long> others = other.ends();
         long shared = 0;
         for (Map.Entry<Long, Long> each : ends().entrySet()) {
@@ -216,7 +218,7 @@ public record History(List<Branch> branches) {
     /** Returns whether this history comes from a restore or takeover that the history with the given id lacks. */
     public boolean isPromotedSince(long id) {
         for (int i = branches.size() - 1; i >= 0 && branches.get(i).id != id; i--) {
-            // The latest branch that is not a repair decides.
+            // The latest branch that is not a repair decides: a copy of a restored store is again a mere copy.
             Cause cause = branches.get(i).cause;
             if (cause != Cause.REPAIR) {
                 return cause != Cause.COPY;

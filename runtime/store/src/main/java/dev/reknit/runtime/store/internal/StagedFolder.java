@@ -60,7 +60,7 @@ public final class StagedFolder implements Folder {
         private Folder folder;
         private String name;
 
-        /** The name of the store's file that this file equals or extends; null if this file is new. */
+        /** The name that this file has in the store, even after it is changed or renamed; null if it is new. */
         private final @Nullable String origin;
 
         /** Whether the bytes are in a staged file, which may be changed. Otherwise they are in the store or a copy. */
@@ -113,7 +113,7 @@ public final class StagedFolder implements Folder {
 
     // ---- committing
 
-    /** Returns the data files of the store that are deleted or replaced. */
+    /** Returns the data files of the store that are deleted or replaced, but not those that are changed in place. */
     public synchronized List<String> discarded() {
         return original.stream()
                 .filter(each -> isData(each) && (!files.containsKey(each) || !each.equals(files.get(each).origin)))
@@ -186,22 +186,24 @@ public final class StagedFolder implements Folder {
 
     /** Returns whether a file of this view is data or history, and is new, changed or renamed. */
     private static boolean needsCommit(String name, Source source) {
-        return (isData(name) || StoreLayout.HISTORY.contains(name)) && (source.isStaged || !name.equals(source.origin));
+        boolean differsFromStore = source.isStaged || !name.equals(source.origin);
+        return (isData(name) || StoreLayout.HISTORY.contains(name)) && differsFromStore;
     }
 
     /** Returns whether a commit has begun and not finished. */
     public static boolean isInterrupted(Folder store) throws IOException {
-        return steps(store) != null;
+        return readSteps(store) != null;
     }
 
     /** Finishes a commit that has begun. Each step is a rename, and is skipped if it has already been done. */
     public static void finishInterrupted(Folder store) throws IOException {
-        List<String> steps = steps(store);
+        List<String> steps = readSteps(store);
         if (steps == null) {
             return;
         }
         Set<String> present = new HashSet<>(store.list());
-        // All discarded files are durably moved aside before a staged file replaces any of them.
+        // All discarded files are durably moved aside before a staged file replaces any of them. If the new name
+        // exists, that step is done, and the old name may already belong to the replacement.
         for (String each : steps) {
             String from = oldName(each);
             String to = newName(each);
@@ -221,8 +223,8 @@ public final class StagedFolder implements Folder {
         }
         store.sync();
         deleteStaged(store);
-        // The bounds name the oldest and newest segment, which may have changed. They are stated anew once STEPS, which
-        // looks like a segment, is gone.
+        // The journal's bounds are files that name its oldest and newest segment, which the commit may have changed. So
+        // the old bounds are deleted before STEPS. The new ones follow it, since STEPS looks like a segment.
         StoreLayout.deleteBounds(store);
         store.delete(STEPS);
         store.sync();
@@ -231,7 +233,7 @@ public final class StagedFolder implements Folder {
     }
 
     /** Reads the steps of an unfinished commit; null if there is none. */
-    private static @Nullable List<String> steps(Folder store) throws IOException {
+    private static @Nullable List<String> readSteps(Folder store) throws IOException {
         byte[] bytes = SmallFiles.read(store, STEPS);
         if (bytes == null
                 || bytes.length < Long.BYTES
@@ -267,7 +269,7 @@ public final class StagedFolder implements Folder {
         if (files.containsKey(name)) {
             throw new FileAlreadyExistsException(name);
         }
-        Source source = new Source(staging, nextName(), null);
+        Source source = new Source(staging, allocateStagedName(), null);
         source.isStaged = true;
         DataFile file = staging.create(source.name);
         files.put(name, source);
@@ -275,7 +277,7 @@ public final class StagedFolder implements Folder {
     }
 
     @GuardedBy("this")
-    private String nextName() {
+    private String allocateStagedName() {
         return StoreLayout.STAGED + ++created + SmallFiles.UNFINISHED;
     }
 
@@ -299,7 +301,7 @@ public final class StagedFolder implements Folder {
         if (source.isStaged) {
             return;
         }
-        String staged = nextName();
+        String staged = allocateStagedName();
         try (DataFile from = source.folder.open(source.name);
                 DataFile to = staging.create(staged)) {
             ByteBuffer bytes = ByteBuffer.allocate(CHUNK);
