@@ -48,8 +48,8 @@ public interface WorkflowRun {
     /**
      * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message.
      *
-     * <p>If the failure of a child has ended the body, that child repeats its failed step, and so do the failed
-     * children not yet awaited.
+     * <p>If the failure of a child has ended the body, that child repeats its failed step, and so does each other
+     * failed child that the body has not awaited yet.
      *
      * <p>The child is not resumed if it was compensated or no longer exists, or if the body has called a step since it
      * got the child's exception. The body is then only replayed, and logs {@code WORKFLOW_CHILD_NOT_RETRIED} unless it
@@ -63,8 +63,8 @@ public interface WorkflowRun {
     }
 
     /**
-     * Like {@link #retry}, and confirms that the run may continue although something may have compensated it, such as
-     * the steps that a {@code catch} block has called after the failed step or child.
+     * Like {@link #retry}, and confirms that the run may continue although some of its work may have been reversed, for
+     * example by steps that a {@code catch} block has called after the failed step or child.
      */
     default void forceRetry() {
         throw new UnsupportedOperationException("forceRetry");

@@ -26,7 +26,8 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         String id = FolderRunStore.mapKey(message.name(), message.key());
         StoredRun run = store.find(message.name(), message.key());
         boolean inTransaction = CallingThread.inOwnTransaction();
-        // The messages of a run that this transaction replaces are not duplicates.
+        // Staging holds the message until the commit, and then calls insert. It rejects a duplicate, but the stored
+        // messages of a run that this transaction replaces do not count.
         boolean isNew = store.staging.send(
                 shard.number,
                 Letter.of(message),
@@ -37,7 +38,10 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         return run != null && run.state().hasEnded() ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
     }
 
-    /** An application's transaction may last long, and {@code readHere} would keep the shard locked until its end. */
+    /**
+     * Returns whether the shard has a message with that id. An application's transaction may last long, and
+     * {@code readHere} would keep the shard locked until its end.
+     */
     private boolean isStored(Message message, RunShard shard, boolean inTransaction) {
         return inTransaction
                 ? store.read(shard, locked -> locked.hasLetter(message))
@@ -112,7 +116,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         List<Message> removed = new ArrayList<>();
         for (Letter each : expired) {
             String id = FolderRunStore.mapKey(each.name(), each.key());
-            if (shard.get(id) == null) {
+            if (shard.get(id) == null) { // A run may have started since the letter was listed.
                 shard.removeLetter(id, each.id());
                 removed.add(each.withoutPayload());
             }

@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>An ended run waits in its own queue for {@link #purge}.
  * </ol>
  *
+ * <p>Each claim or reset raises the row's <em>epoch</em>, which rejects the writes of a former owner. The row's
+ * <em>reason</em> is a text that an owner leaves for the next one, such as the topic for which the run waits.
+ *
  * <p>After a restart, the session is new. So no run has an owner, and the constructor fills the queues from the rows.
  *
  * <p>Two things prevent claims. An operator may pause the whole store, which shard 0 saves. And the unfinished runs of
@@ -181,11 +184,11 @@ public final class FolderRunStore implements RunStore {
 
     /** Runs work that changes no shard. A write to any other object would count as a change, and cause a checkpoint. */
     static void withoutUndoLog(Runnable work) {
-        UndoLog paused = UndoLog.pause();
+        UndoLog undoLog = UndoLog.pause();
         try {
             work.run();
         } finally {
-            UndoLog.resume(paused);
+            UndoLog.resume(undoLog);
         }
     }
 
@@ -363,7 +366,8 @@ public final class FolderRunStore implements RunStore {
         if (replaced != null) {
             // An ended run is due once it has expired. Its unread messages are then reported, as a purge would do.
             List<Message> lost = replaced.due() <= now() ? shard.unread(mapKey(run), replaced.id()) : List.of();
-            if (remove(shard, replaced, /* dueBy= */ Long.MAX_VALUE)) {
+            boolean isRemoved = remove(shard, replaced, /* dueBy= */ Long.MAX_VALUE);
+            if (isRemoved) {
                 CallingThread.afterTransaction(() -> UnreadMessages.reportExpired(lost, environment));
             } else if (shard.get(mapKey(run)) != null) {
                 throw new RefusedCallException("The run " + run.key() + " of " + run.name()
@@ -389,6 +393,7 @@ public final class FolderRunStore implements RunStore {
         return change(shard(run.key()), shard -> {
             StoredRun current = requireOwned(shard, run);
             shard.append(run.id(), RunShard.Entry.of(record));
+            // A record is progress, so it resets the count of claims. The row is rewritten only if it changes.
             if (current.state() != state
                     || current.claims() != 0
                     || !current.reason().equals(reason)) {
@@ -656,7 +661,8 @@ public final class FolderRunStore implements RunStore {
         int removed = 0;
         for (StoredRun each : runs) {
             List<Message> unread = shard.unread(mapKey(each), each.id());
-            if (remove(shard, each, each.due())) {
+            boolean isRemoved = remove(shard, each, /* dueBy= */ each.due());
+            if (isRemoved) {
                 removed++;
                 lost.addAll(unread);
             }

@@ -83,6 +83,26 @@ public final class Operations implements WorkflowsMXBean {
                 RunViews.summary(row), records.stream().map(RunViews::detail).toList());
     }
 
+    /**
+     * Returns the text of the value that a run has last published, or null. Its record is a {@code PATCH} with a
+     * reserved name.
+     */
+    public static @Nullable String published(Report report) {
+        return report.records().stream()
+                .filter(each -> each.entry().kind().equals(Kind.PATCH.name())
+                        && each.entry().name().equals(Published.NAME))
+                .map(Detail::message)
+                .reduce(null, (earlier, later) -> later);
+    }
+
+    /** Returns the first few children for which a run waits; none if their record cannot be read. */
+    public static List<Awaited> awaitedChildren(Report report) {
+        return report.summary().activity() == Activity.RECEIVING
+                        && !report.records().isEmpty()
+                ? RunViews.awaited(report.records().get(report.records().size() - 1))
+                : List.of();
+    }
+
     @Override
     public List<RunStore.Count> counts() {
         return store.counts();
@@ -141,7 +161,7 @@ public final class Operations implements WorkflowsMXBean {
         }
     }
 
-    // ---- Retry, and descriptions for the operator
+    // ---- Retry
 
     @Override
     public void retry(String name, String key) {
@@ -177,23 +197,6 @@ public final class Operations implements WorkflowsMXBean {
                         + ", which a retry does not reverse";
     }
 
-    /** Returns the text of the value that a run has last published, in a {@code PATCH} record; or null. */
-    public static @Nullable String published(Report report) {
-        return report.records().stream()
-                .filter(each -> each.entry().kind().equals(Kind.PATCH.name())
-                        && each.entry().name().equals(Published.NAME))
-                .map(Detail::message)
-                .reduce(null, (earlier, later) -> later);
-    }
-
-    /** Returns the first few children for which a run waits; none if their record cannot be read. */
-    public static List<Awaited> awaitedChildren(Report report) {
-        return report.summary().activity() == Activity.RECEIVING
-                        && !report.records().isEmpty()
-                ? RunViews.awaited(report.records().get(report.records().size() - 1))
-                : List.of();
-    }
-
     /** Returns whether only {@link #forceRetry} resumes a run. */
     public static boolean needsForce(Report report) {
         return report.summary().run().state() == RunState.BLOCKED
@@ -207,7 +210,14 @@ public final class Operations implements WorkflowsMXBean {
     /** Converts the view of a record back, with only the parts that {@link #stepsAfterBlockingStep} needs. */
     private static StoredRecord withoutPayload(Entry entry) {
         return new StoredRecord(
-                0, entry.position(), Kind.valueOf(entry.kind()), entry.name(), entry.time(), 0, "", new byte[0]);
+                /* index= */ 0,
+                entry.position(),
+                Kind.valueOf(entry.kind()),
+                entry.name(),
+                entry.time(),
+                /* attempt= */ 0,
+                /* error= */ "",
+                /* payload= */ new byte[0]);
     }
 
     /** Returns the steps that the body has called after the step that blocks its run; none if no step does. */
@@ -238,15 +248,19 @@ public final class Operations implements WorkflowsMXBean {
         }
         // A failed run loses its end and its final failure, so that the replay executes that step again. Any other run
         // keeps its history. The stored reason shows the next execution that an operator has asked for the retry.
-        int records = switch (run.shownState()) {
+        int keptRecords = switch (run.shownState()) {
             case WAITING, BLOCKED -> RetryRules.ALL_RECORDS;
             case FAILED -> RetryRules.recordsBeforeFailure(resumableHistory(run));
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         };
-        // The next execution needs the confirmation only to resume a failed child.
+        // Forcing is stored only if a child has failed, because the next execution then decides whether to resume it.
         boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
         resetOrRefuse(
-                run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);
+                run,
+                RunState.WAITING,
+                store.now(),
+                forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY,
+                keptRecords);
     }
 
     /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */
@@ -284,7 +298,7 @@ public final class Operations implements WorkflowsMXBean {
         }
         // Only an execution can compensate the steps, and a blocked run is never claimed, so make it due.
         if (run.state() == RunState.BLOCKED) {
-            resetOrRefuse(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS);
+            resetOrRefuse(run, RunState.WAITING, store.now(), /* reason= */ "", RetryRules.ALL_RECORDS);
         }
     }
 
@@ -297,6 +311,7 @@ public final class Operations implements WorkflowsMXBean {
         if (run.state().hasEnded()) {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
+        // The due time of an ended run is the end of its retention.
         Runnable end = () -> resetOrRefuse(
                 run, RunState.CANCELLED, store.now() + run.keep(), RunReason.ABANDONED, RetryRules.ALL_RECORDS);
         ParentLink parent = ParentLink.in(store.index().records(run));
@@ -304,7 +319,7 @@ public final class Operations implements WorkflowsMXBean {
             end.run();
         } else {
             // Notify the parent in the same commit, since it may be waiting for this child.
-            parent.end(store, run, RunState.CANCELLED, new byte[0], end);
+            parent.end(store, run, RunState.CANCELLED, /* outcome= */ new byte[0], end);
         }
         UnreadMessages.reportEnded(UnreadMessages.of(store, run.name(), run.key()), Environment.current());
     }
@@ -330,8 +345,8 @@ public final class Operations implements WorkflowsMXBean {
         store.setPaused(paused);
     }
 
-    private void resetOrRefuse(StoredRun run, RunState state, long due, String reason, int records) {
-        if (!store.reset(run, state, due, reason, records)) {
+    private void resetOrRefuse(StoredRun run, RunState state, long due, String reason, int keptRecords) {
+        if (!store.reset(run, state, due, reason, keptRecords)) {
             throw refusal(requireRun(run.name(), run.key()), "It changed during the action. Check it, and try again.");
         }
     }

@@ -23,9 +23,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link
- * #read}. A {@code String id} combines the workflow's name and the run's key, and a {@code UUID run} is the {@link
- * StoredRun#id}.
+ * A durable object with some of the runs of a folder store. The store calls the methods for runs, records and messages
+ * within {@link #change} or {@link #read}. Each method that writes a field is {@code @Journaled}, so a commit stores
+ * only its effects. A {@code String id} combines the workflow's name and the run's key, and a {@code UUID run} is the
+ * {@link StoredRun#id}.
  *
  * <p>A <em>letter</em> is a stored message. It stays after the run has received it; only the run's records show which
  * letters are unread. A letter is <em>early</em> while its key has no run. When a run continues with a fresh history,
@@ -115,8 +116,7 @@ final class RunShard implements StoreChoice {
     /**
      * Makes changes that commit together, with the surrounding transaction if there is one. The work does not get the
      * shard as an argument, because passing it to unwoven code would copy all of its runs. It returns no result,
-     * because an object that a durable object hands out is periodically checked for changes, which immutable runs and
-     * records do not need.
+     * because Reknit periodically checks the objects that a durable object hands out for changes.
      */
     @Atomic
     void change(Runnable work) {
@@ -187,7 +187,7 @@ final class RunShard implements StoreChoice {
         return null;
     }
 
-    /** Returns whether a run has unreceived messages of the topic that it waits for, as named by {@code reason}. */
+    /** Returns whether a run has unread messages of the topic that it waits for. Its stored reason names that topic. */
     boolean hasUnreceived(String id, UUID run, String reason) {
         RunReason wait = new RunReason(reason);
         return wait.awaitsMessage() && unread(id, run).stream().anyMatch(each -> wait.awaitsMessage(each.topic()));
@@ -322,6 +322,7 @@ final class RunShard implements StoreChoice {
         paused = value;
     }
 
+    /** Is called outside of {@link #read}, and so is a checkpointed call itself. */
     @Checkpointed
     boolean isPaused() {
         return paused;

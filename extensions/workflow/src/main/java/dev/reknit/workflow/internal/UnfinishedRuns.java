@@ -78,13 +78,14 @@ final class UnfinishedRuns {
             return;
         }
         Execution.Verified replayed =
-                new Execution(served, claimed(run, served), /* background= */ false).verify(history);
+                new Execution(served, asClaimed(run, served), /* background= */ false).verify(history);
         Execution execution = replayed.execution();
         Halt stop = replayed.stop();
         execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
+        // A run that is already blocked for the same cause is no problem of the new code.
         boolean wasBlockedAlready = run.state() == RunState.BLOCKED
                 && (run.reason().equals(stop.reason)
-                        || isBlockedBy(execution.bugs.blockingStep(), history)
+                        || isBlockedByStep(execution.bugs.blockingStep(), history)
                         || isBlockedByChild(stop, history));
         if (stop.state == RunState.BLOCKED && !wasBlockedAlready) {
             add(stuck, MockedSteps.of(execution).explain(stop), run);
@@ -92,13 +93,16 @@ final class UnfinishedRuns {
         }
     }
 
-    /** Returns whether the step at a position has blocked the run, however the stored reason is worded. */
-    private static boolean isBlockedBy(int step, List<StoredRecord> history) {
+    /** Returns whether the step at a position has blocked the run, however its reason is worded. 0 is no step. */
+    private static boolean isBlockedByStep(int step, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         return step != 0 && block != null && block.position() == step;
     }
 
-    /** Compares the classes of the exceptions, because an earlier release (commit cbcd321e) named no child. */
+    /**
+     * Returns whether a child's exception blocks the run again. Compares the classes of the exceptions, because the
+     * reason that an earlier release (commit cbcd321e) stored names no child.
+     */
     private static boolean isBlockedByChild(Halt stop, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         Throwable cause = stop.getCause();
@@ -112,7 +116,7 @@ final class UnfinishedRuns {
      * Returns the run as the next process would claim it. {@code Workflows.patched} depends on the number of claims,
      * and on the list of patches that each claim puts before the reason.
      */
-    private static StoredRun claimed(StoredRun run, Served by) {
+    private static StoredRun asClaimed(StoredRun run, Served by) {
         return new StoredRun(
                 run.name(),
                 run.key(),

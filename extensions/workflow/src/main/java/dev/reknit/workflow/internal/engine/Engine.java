@@ -65,7 +65,7 @@ public final class Engine implements RunOwner {
     final Environment environment;
     public final RunStore store;
     public final WorkflowSettings settings;
-    /** The served workflow versions, by {@code name#version}. */
+    /** The workflow versions that the application has passed to {@code Workflows.serve}, by {@code name#version}. */
     public final Map<String, Served> served = new ConcurrentHashMap<>();
 
     private final Set<Operation> warnedSteps = ConcurrentHashMap.newKeySet();
@@ -78,7 +78,7 @@ public final class Engine implements RunOwner {
     private final Upkeep upkeep;
 
     /** A permit makes the poller work at once. {@link #upkeepWakeups} does the same for the upkeep thread. */
-    private final Semaphore wakeups = new Semaphore(0);
+    private final Semaphore pollerWakeups = new Semaphore(0);
 
     private final Semaphore upkeepWakeups = new Semaphore(0);
     /** The workers by the name of their workflow, without a version. */
@@ -88,8 +88,8 @@ public final class Engine implements RunOwner {
     private final List<Thread> threads;
 
     /**
-     * The {@linkplain StoredRun#isSuspect suspect} run that is executing. Only one executes at a time, so that a crash
-     * is not counted against a second suspect.
+     * The <em>suspect</em> that is executing: a run that was claimed several times without progress, and may be
+     * crashing its processes. Only one executes at a time, so that a crash is not counted against a second suspect.
      */
     private final AtomicReference<@Nullable StoredRun> suspect = new AtomicReference<>();
 
@@ -132,7 +132,7 @@ public final class Engine implements RunOwner {
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
         threads = List.of(
-                thread("poller", Daemons.supervised(() -> repeatUntilClosed(wakeups, this::poll))),
+                thread("poller", Daemons.supervised(() -> repeatUntilClosed(pollerWakeups, this::poll))),
                 thread("upkeep", Daemons.supervised(() -> repeatUntilClosed(upkeepWakeups, upkeep::run))));
         threads.forEach(Thread::start);
     }
@@ -166,8 +166,9 @@ public final class Engine implements RunOwner {
     public void add(Served version) {
         String workflow = version.operation.name();
         Workers pool = workers.computeIfAbsent(
-                workflow, any -> new Workers(task -> thread("worker", task), wakeups::release, simulation));
-        // Each claim notes the patches of this code with the run, for the decisions of later owners.
+                workflow, any -> new Workers(task -> thread("worker", task), pollerWakeups::release, simulation));
+        // Each claim stores the names of this code's patches with the run. After a crash, they tell the next owner
+        // whether Workflows.patched may return true.
         store.markClaims(version.operation.versionedName(), version.patchMark);
         served.put(version.operation.versionedName(), version);
         int limit = served.values().stream()
@@ -201,8 +202,9 @@ public final class Engine implements RunOwner {
     }
 
     /**
-     * Claims due runs. Each workflow that may have a backlog gets a separate claim, so that its older runs do not hide
-     * the runs of other workflows. The remaining workflows share one claim in each poll interval.
+     * Finishes an interrupted claim, repeats failed releases, and claims due runs. Each workflow that may have a
+     * backlog gets a separate claim, so that its older runs do not hide the runs of other workflows. The remaining
+     * workflows share one claim in each poll interval.
      */
     private void dispatch() {
         startClaimed();
@@ -216,7 +218,7 @@ public final class Engine implements RunOwner {
                 // With this flag, the next worker that frees a slot wakes the poller.
                 pool.mayHaveDueRuns.set(true);
             } else if (pool.mayHaveDueRuns.getAndSet(false)) {
-                claim(versions, free);
+                claimAndStart(versions, free);
             } else {
                 withoutBacklog.putAll(versions);
             }
@@ -227,7 +229,7 @@ public final class Engine implements RunOwner {
             withoutBacklog.values().stream()
                     .mapToInt(each -> workersOf(each).free())
                     .min()
-                    .ifPresent(free -> claim(withoutBacklog, free));
+                    .ifPresent(free -> claimAndStart(withoutBacklog, free));
         }
     }
 
@@ -245,8 +247,9 @@ public final class Engine implements RunOwner {
         return ready;
     }
 
-    private void claim(Map<String, Served> versions, int limit) {
-        List<StoredRun> runs = limit == 0 ? List.of() : store.claim(versions.keySet(), limit, suspect.get() == null);
+    private void claimAndStart(Map<String, Served> versions, int limit) {
+        List<StoredRun> runs =
+                limit == 0 ? List.of() : store.claim(versions.keySet(), limit, /* oneSuspect= */ suspect.get() == null);
         claimedVersions = versions;
         claimed = runs;
         startClaimed();
@@ -260,7 +263,7 @@ public final class Engine implements RunOwner {
         for (; nextToStart < claimed.size(); nextToStart++) {
             StoredRun run = claimed.get(nextToStart);
             Served workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
-            workersOf(workflow).execute(tests.inBackground(task(run, workflow)));
+            workersOf(workflow).execute(tests.inBackground(prepareExecution(run, workflow)));
         }
         claimedVersions = Map.of();
         claimed = List.of();
@@ -271,7 +274,8 @@ public final class Engine implements RunOwner {
         return Objects.requireNonNull(workers.get(workflow.operation.name()));
     }
 
-    private Runnable task(StoredRun run, Served workflow) {
+    /** Returns the task that executes a claimed run. If the run is a suspect, notes that before the next claim. */
+    private Runnable prepareExecution(StoredRun run, Served workflow) {
         if (run.claims() > StoredRun.SUSPECT_CLAIMS) { // The run was already suspect before this claim.
             suspect.set(run);
         }
@@ -316,7 +320,7 @@ public final class Engine implements RunOwner {
         Workers pool = workers.get(workflow);
         if (pool != null) {
             pool.mayHaveDueRuns.set(true);
-            wakeups.release();
+            pollerWakeups.release();
         }
     }
 
@@ -502,7 +506,7 @@ public final class Engine implements RunOwner {
     }
 
     public void wakePoller() {
-        wakeups.release();
+        pollerWakeups.release();
     }
 
     /** Reschedules the periodic tasks after the store's clock has gone back. */
@@ -517,7 +521,7 @@ public final class Engine implements RunOwner {
     public void close() {
         closed = true;
         tests.close();
-        wakeups.release();
+        pollerWakeups.release();
         upkeepWakeups.release();
         List<Served> all = List.copyOf(served.values());
         all.forEach(each -> each.closed = true);

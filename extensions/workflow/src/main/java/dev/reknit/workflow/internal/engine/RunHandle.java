@@ -197,11 +197,11 @@ public final class RunHandle implements WorkflowRun {
      */
     public @Nullable Object await(long timeoutNanos, boolean executes) {
         long began = System.nanoTime();
-        long nanos = timeoutNanos;
+        long realTimeoutNanos = timeoutNanos; // The part of the timeout that has not passed in virtual time.
         Simulation simulation = engine.simulation;
         if (simulation != null && !executes && known == null) {
             awaitSimulated(simulation, timeoutNanos);
-            nanos = 0; // The loop only has to read the outcome.
+            realTimeoutNanos = 0; // The loop only has to read the outcome.
         }
         Execution.Outcome outcome = known;
         while (outcome == null) {
@@ -213,17 +213,19 @@ public final class RunHandle implements WorkflowRun {
                     outcome = readOutcome(current);
                     break;
                 }
-                long left = nanos - (System.nanoTime() - began);
-                if (current == null || left <= 0 || isStopped()) {
+                long leftNanos = realTimeoutNanos - (System.nanoTime() - began);
+                if (current == null || leftNanos <= 0 || isStopped()) {
                     throw gaveUp();
                 }
+                // Without a version to execute, this thread only waits.
                 Served version = executes ? engine.served.get(current.workflow()) : null;
                 long dueInMillis = current.due() - store.now();
                 StoredRun claimed = version != null && dueInMillis <= 0 ? store.claim(name(), key()) : null;
                 if (version != null && claimed != null) {
                     outcome = version.execute(claimed, /* start= */ null, /* background= */ false);
                 } else {
-                    nanos -= waitOnce(current, dueInMillis, left, executes, executionEnded);
+                    long skippedNanos = waitOnce(current, dueInMillis, leftNanos, executes, executionEnded);
+                    realTimeoutNanos -= skippedNanos;
                 }
             } catch (InterruptedException interrupt) {
                 Thread.currentThread().interrupt();
@@ -251,7 +253,7 @@ public final class RunHandle implements WorkflowRun {
         } else if (!isDue && trySkipSleep(current, dueInMillis, leftNanos)) {
             return TimeUnit.MILLISECONDS.toNanos(dueInMillis);
         } else if (!isDue && executes) {
-            engine.sleep(dueInMillis);
+            engine.sleep(dueInMillis); // This thread claims the run when it is due.
         } else {
             // An execution in this process opens the latch; one in another process is noticed by polling.
             boolean unused = executionEnded.await(Math.min(leftNanos, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
@@ -271,8 +273,11 @@ public final class RunHandle implements WorkflowRun {
     private void awaitSimulated(Simulation simulation, long nanos) {
         BooleanSupplier isOver = () -> isStopped() || !current().isActive();
         try {
-            // Each await returns whether the condition holds. The second one executes what is due at the timeout.
-            if (!isOver.getAsBoolean() && !simulation.await(nanos, isOver) && !simulation.await(0, isOver)) {
+            boolean hasEnded = isOver.getAsBoolean() || simulation.await(nanos, isOver);
+            if (!hasEnded) {
+                hasEnded = simulation.await(0, isOver); // Executes what is due exactly at the timeout.
+            }
+            if (!hasEnded) {
                 throw new WorkflowException(
                         "The run " + key() + " of " + name() + " has not ended within " + Duration.ofNanos(nanos)
                                 + " of virtual time. Send its messages first, or wait longer",
@@ -299,10 +304,11 @@ public final class RunHandle implements WorkflowRun {
     private boolean trySkipSleep(StoredRun current, long millis, long maxNanos) throws InterruptedException {
         Simulation test = timeOfTest();
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
-        return test != null
-                && nanos < maxNanos
-                && !RunReason.of(current).awaitsMessage()
-                && !test.await(nanos, () -> isStoppedOrChanged(current));
+        if (test == null || nanos >= maxNanos || RunReason.of(current).awaitsMessage()) {
+            return false;
+        }
+        boolean hasEndedEarly = test.await(nanos, () -> isStoppedOrChanged(current));
+        return !hasEndedEarly;
     }
 
     private boolean isStoppedOrChanged(StoredRun before) {

@@ -39,7 +39,7 @@ public final class Served extends WorkflowVersion {
     volatile boolean closed;
 
     /** Whether this code has been tried on the runs that were blocked under another version of the code. */
-    volatile boolean triedBlocked;
+    volatile boolean hasReplayedBlocked;
 
     private final Object containerGeneration = Host.generation();
 
@@ -79,19 +79,20 @@ public final class Served extends WorkflowVersion {
      * @param direct true if the caller waits for the outcome; false within {@code Workflows.start}
      */
     public RunHandle begin(@Nullable Object[] arguments, boolean direct) {
-        boolean execute = direct && engine.settings.executes();
+        boolean executesHere = direct && engine.settings.executes();
         String key = operation.key(arguments);
         byte[] payload = startPayload(arguments);
-        Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
+        // Fails before anything is stored if the arguments cannot be read back.
+        Object[] decodedArguments = decodeArguments(payload);
         long now = engine.store.now();
         StoredRecord start = startRecord(now, payload);
         // A run that this thread executes is inserted as already claimed.
         StoredRun fresh = newRun(
                 UUID.randomUUID(),
                 key,
-                execute ? RunState.RUNNING : RunState.WAITING,
+                executesHere ? RunState.RUNNING : RunState.WAITING,
                 now,
-                /* claims= */ execute ? 1 : 0);
+                /* claims= */ executesHere ? 1 : 0);
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, /* durable= */ false));
         // Each round tries the insertion, and then one remedy against the run that holds the key. These variables have
         // the run for which each remedy has been tried, so that none is tried twice.
@@ -101,11 +102,11 @@ public final class Served extends WorkflowVersion {
         while (true) {
             StoredRun holder = insert(replaced, fresh, start);
             if (holder.id().equals(fresh.id())) {
-                if (execute) {
+                if (executesHere) {
                     return new RunHandle(this, holder, execute(holder, start, /* background= */ false));
                 }
                 CallingThread.afterTransaction(() -> engine.wake(holder.name()));
-                return new RunHandle(this, holder, null);
+                return new RunHandle(this, holder, /* known= */ null);
             }
             boolean isFree = freesKey(holder);
             boolean isBeingCancelled = holder.cancelled() && !holder.state().hasEnded();
@@ -117,15 +118,18 @@ public final class Served extends WorkflowVersion {
                 }
                 awaited = holder.id();
                 awaitEnd(holder);
-            } else if (tryCheckSameArguments(holder, key, copy) || holder.id().equals(withoutStart)) {
-                // A run that lacks its start record twice is damaged rather than purged; its execution reports that.
-                return new RunHandle(this, holder, null);
             } else {
+                boolean hasStart = tryCheckSameArguments(holder, key, decodedArguments);
+                // A run that lacks its start record twice is damaged rather than purged; its execution reports that.
+                if (hasStart || holder.id().equals(withoutStart)) {
+                    return new RunHandle(this, holder, /* known= */ null);
+                }
                 withoutStart = holder.id();
             }
         }
     }
 
+    /** Stores a new run, in place of {@code replaced} if that is given. Returns the run that then holds the key. */
     private StoredRun insert(@Nullable StoredRun replaced, StoredRun run, StoredRecord start) {
         try {
             return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
@@ -155,7 +159,7 @@ public final class Served extends WorkflowVersion {
         if (start == null) {
             return false;
         }
-        long recorded = Fingerprint.ofDecoded(arguments(start.payload()), operation.values);
+        long recorded = Fingerprint.ofDecoded(decodeArguments(start.payload()), operation.values);
         if (recorded != Fingerprint.ofDecoded(decodedArguments, operation.values)) {
             throw new RefusedCallException("The run " + key + " of " + holder.name() + Misuses.KEY_IN_USE);
         }
@@ -163,7 +167,7 @@ public final class Served extends WorkflowVersion {
     }
 
     /** Decodes the arguments in the payload of a start record, where they follow the seed. */
-    private Object[] arguments(byte[] start) {
+    private Object[] decodeArguments(byte[] start) {
         return (Object[]) operation.values.decodeArray(start, 0)[1];
     }
 
@@ -173,7 +177,7 @@ public final class Served extends WorkflowVersion {
      */
     private void awaitEnd(StoredRun run) {
         try {
-            new RunHandle(this, run, null).await(CANCELLATION_WAIT);
+            new RunHandle(this, run, /* known= */ null).await(CANCELLATION_WAIT);
         } catch (Exception outcome) {
             // The caller rereads the run, so its outcome does not matter here.
         }
@@ -196,7 +200,7 @@ public final class Served extends WorkflowVersion {
 
     /**
      * Executes an owned run. If the replay fails because an earlier release has iterated over a set or map in another
-     * order, executes it again with that order.
+     * order, executes it again with that order. Only the first execution gets the start record of a new run.
      */
     Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
         Execution first = new Execution(this, run, background);

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Each call wakes the receivers and publishes the slow steps.
  *   <li>Every ten seconds, at {@link #nextPurge}, it purges. After a full batch it asks to be called again at once.
- *   <li>After a complete purge it counts, if this process has changed a run or {@link #nextIdleCount} has come. That
- *       time is not deferred while any run is blocked, because only a count leads to its replay.
+ *   <li>After a complete purge it counts, if this process has changed a run or {@link #nextIdleCount} has come. While
+ *       any run is blocked, it always counts, because only a count leads to the replay of that run.
  * </ul>
  *
  * <p>A newly served workflow and the end of the startup each cause a purge and a count at once.
@@ -118,22 +118,23 @@ final class Upkeep {
         boolean startupJustEnded = starting.get() && now >= startupEnd;
         // Newly served code may fix blocked runs, so they are replayed at once, whether or not they are due.
         List<Served> newlyServed = engine.served.values().stream()
-                .filter(each -> each.isClaiming() && !each.triedBlocked)
+                .filter(each -> each.isClaiming() && !each.hasReplayedBlocked)
                 .toList();
         boolean isUrgent = startupJustEnded || !newlyServed.isEmpty();
         if (now < nextPurge && !isUrgent) {
             return hasWoken;
         }
-        int purged = store.purge(BATCH);
-        if (purged > 0) {
+        int purgedRuns = store.purge(BATCH);
+        if (purgedRuns > 0) {
             markCountsStale();
         }
-        if (Math.max(purged, store.inbox().purge(BATCH)) == BATCH) {
+        int purgedMessages = store.inbox().purge(BATCH);
+        if (Math.max(purgedRuns, purgedMessages) == BATCH) {
             return true;
         }
         if (isUrgent || countsAreStale || now >= nextIdleCount) {
             countsAreStale = false;
-            nextIdleCount = 0; // The count defers this again, unless a run is blocked.
+            nextIdleCount = 0; // Count again after the next purge, unless this count finds no blocked run.
             countAndCheckRuns(now, startupJustEnded, newlyServed);
         }
         nextPurge = now + INTERVAL_MILLIS;
@@ -148,10 +149,10 @@ final class Upkeep {
             if (version == null) {
                 checkUnserved(each, counts, startupJustEnded);
             } else if (each.state() == RunState.BLOCKED && version.isClaiming() && !store.isPaused()) {
-                retryBlocked(each, newlyServed.contains(version) ? Long.MAX_VALUE : now);
+                replayBlocked(each, newlyServed.contains(version) ? Long.MAX_VALUE : now);
             }
         }
-        newlyServed.forEach(each -> each.triedBlocked = true);
+        newlyServed.forEach(each -> each.hasReplayedBlocked = true);
         if (startupJustEnded) {
             starting.set(false);
         }
@@ -180,7 +181,7 @@ final class Upkeep {
     }
 
     /** Resumes the blocked runs that need no operator, such as those whose code did not fit their history. */
-    private void retryBlocked(Count blocked, long dueBy) {
+    private void replayBlocked(Count blocked, long dueBy) {
         String name = blocked.name();
         List<StoredRun> page = blocked.oldestDue() > dueBy
                 ? List.of()
@@ -189,13 +190,20 @@ final class Upkeep {
             for (StoredRun run : page) {
                 if (run.version() == blocked.version()
                         && run.due() <= dueBy
-                        && RunReason.of(run).isReplayedAutomatically()
-                        && store.reset(run, RunState.WAITING, store.now(), /* reason= */ "", RetryRules.ALL_RECORDS)) {
-                    engine.wake(name);
+                        && RunReason.of(run).isReplayedAutomatically()) {
+                    makeDue(run, name);
                 }
             }
             page = store.list(
                     name, RunState.BLOCKED, name, page.get(page.size() - 1).key(), BATCH);
+        }
+    }
+
+    /** Unblocks a run, unless it has changed meanwhile. */
+    private void makeDue(StoredRun run, String workflow) {
+        boolean isReset = store.reset(run, RunState.WAITING, store.now(), /* reason= */ "", RetryRules.ALL_RECORDS);
+        if (isReset) {
+            engine.wake(workflow);
         }
     }
 

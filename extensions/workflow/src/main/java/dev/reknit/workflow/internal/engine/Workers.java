@@ -23,7 +23,10 @@ final class Workers {
      */
     private static final int MAX_WAITING = 1000;
 
-    /** A run that could be parked may wait on its thread instead, but only while fewer runs than this wait. */
+    /**
+     * A run that could halt and free its thread may keep the thread to save a replay, but only while fewer runs than
+     * this wait.
+     */
     private static final int MAX_SPARE = 100;
 
     /** The pool in which this thread has a slot. */
@@ -67,7 +70,7 @@ final class Workers {
         return Math.max(0, slots - active);
     }
 
-    /** Executes a task in a slot. Only one thread calls it, after {@link #free}. */
+    /** Executes a task in a slot. Only one thread calls it, after {@link #free} has reported a slot. */
     void execute(Runnable task) {
         adjustCounts(/* moreActive= */ 1, /* moreWaiting= */ 0);
         try {
@@ -85,11 +88,12 @@ final class Workers {
             task.run();
         } finally {
             adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 0);
-            leaveSlot();
+            afterSlotFreed();
         }
     }
 
-    private void leaveSlot() {
+    /** Notes that this thread no longer has a slot, and announces the free slot if a run may need it. */
+    private void afterSlotFreed() {
         CURRENT.remove();
         if (mayHaveDueRuns.get()) {
             onFreeSlot.run();
@@ -107,10 +111,10 @@ final class Workers {
     /** Begins a wait. One for a child frees its slot under any limit, because the child may need that slot. */
     static Wait beginWait(boolean forChild) {
         Workers pool = CURRENT.get();
-        if (pool == null || !pool.lendSlot(forChild)) {
+        if (pool == null || !pool.tryGiveUpSlot(forChild)) {
             return () -> {};
         }
-        pool.leaveSlot();
+        pool.afterSlotFreed();
         return () -> {
             pool.adjustCounts(/* moreActive= */ 1, /* moreWaiting= */ -1);
             CURRENT.set(pool);
@@ -127,7 +131,7 @@ final class Workers {
         return !limitIncludesWaiting && waiting < MAX_SPARE;
     }
 
-    private synchronized boolean lendSlot(boolean forChild) {
+    private synchronized boolean tryGiveUpSlot(boolean forChild) {
         if ((limitIncludesWaiting && !forChild) || waiting == MAX_WAITING) {
             return false;
         }

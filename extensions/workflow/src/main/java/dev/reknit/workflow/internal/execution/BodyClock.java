@@ -35,9 +35,9 @@ final class BodyClock {
     private int position;
     private long time;
     /** Whether the time comes from the history, instead of being chosen by this execution. */
-    private boolean replayed;
+    private boolean isReplayed;
     /** Whether the time needs no further record, because it is replayed or {@link #takeRecord} has returned one. */
-    private boolean recorded;
+    private boolean needsNoRecord;
 
     private boolean bodyHasReadTime;
 
@@ -49,39 +49,40 @@ final class BodyClock {
     }
 
     void enterStart(long started, boolean isFirstExecution) {
-        enter(/* at= */ 0, started, /* legacyKeepsLatest= */ !isFirstExecution);
+        enter(/* at= */ 0, started, /* mayHaveBeenRead= */ !isFirstExecution);
     }
 
     void enterAfterStep(int at, long ended) {
-        enter(at, ended, /* legacyKeepsLatest= */ true);
+        enter(at, ended, /* mayHaveBeenRead= */ true);
     }
 
     void enterAfterWait(int at, long ended) {
-        enter(at, ended, /* legacyKeepsLatest= */ false);
+        enter(at, ended, /* mayHaveBeenRead= */ false);
     }
 
     /**
      * Fixes the time and randomness that the body sees after the step or wait at a position, until {@link #leave}.
      *
-     * @param latest when that step or wait ended; a replay uses it if no time was recorded
-     * @param legacyKeepsLatest whether a {@link #legacy} run whose stored history ends here keeps {@code latest},
-     *     because an earlier execution may have read that time
+     * @param previousEnd when that step or wait ended; a replay uses it if no time was recorded
+     * @param mayHaveBeenRead whether an earlier execution of a {@link #legacy} run may have read {@code previousEnd} as
+     *     its time, although the stored history ends here
      */
-    private void enter(int at, long latest, boolean legacyKeepsLatest) {
+    private void enter(int at, long previousEnd, boolean mayHaveBeenRead) {
         StoredRecord record = history.take(Kind.CLOCK, at);
         if (record != null) {
-            recorded = true;
-            replayed = true;
+            needsNoRecord = true;
+            isReplayed = true;
             time = record.time();
-        } else if (!history.isOver() || (legacy && legacyKeepsLatest && history.isAtStoredEnd())) {
-            // An earlier execution may have passed this stretch without recording a time.
-            recorded = true;
-            replayed = true;
-            time = latest;
+        } else if (!history.isOver() || (legacy && mayHaveBeenRead && history.isAtStoredEnd())) {
+            // Later records show that an earlier execution has passed this stretch without recording a time. In a
+            // legacy run, one may have done so even if no record follows.
+            needsNoRecord = true;
+            isReplayed = true;
+            time = previousEnd;
         } else {
-            recorded = false;
-            replayed = false;
-            time = Math.max(latest, store.now());
+            needsNoRecord = false;
+            isReplayed = false;
+            time = Math.max(previousEnd, store.now());
         }
         position = at;
         bodyHasReadTime = false;
@@ -102,10 +103,10 @@ final class BodyClock {
      */
     @Nullable
     StoredRecord takeRecord() {
-        if (!bodyHasReadTime || recorded) {
+        if (!bodyHasReadTime || needsNoRecord) {
             return null;
         }
-        recorded = true;
+        needsNoRecord = true;
         return new StoredRecord(history.size(), position, Kind.CLOCK, "", time, 0, "", new byte[0]);
     }
 
@@ -119,6 +120,6 @@ final class BodyClock {
 
     /** Returns whether {@link #waitStart} is a time of this execution, rather than a replayed one. */
     boolean isWaitStartNow() {
-        return !bodyHasReadTime || !replayed;
+        return !bodyHasReadTime || !isReplayed;
     }
 }

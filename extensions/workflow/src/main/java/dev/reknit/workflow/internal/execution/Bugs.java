@@ -30,10 +30,10 @@ public final class Bugs {
     private final List<Class<? extends Exception>> failOn;
 
     /** The exceptions that steps have thrown into the body, with their records. */
-    private final Map<Throwable, StoredRecord> delivered = new IdentityHashMap<>(2);
+    private final Map<Throwable, StoredRecord> stepExceptions = new IdentityHashMap<>(2);
 
     /** The outcome of the latest step; null before the first. */
-    private @Nullable StoredRecord latest;
+    private @Nullable StoredRecord latestOutcome;
 
     /** The position of the step whose bug has ended the body; otherwise {@link #NO_STEP}. */
     private int blockingStep;
@@ -45,15 +45,16 @@ public final class Bugs {
 
     /** Notes the outcome of a step. {@code failure} is its exception, or null. */
     void delivered(StoredRecord outcome, @Nullable Throwable failure) {
-        latest = outcome;
+        latestOutcome = outcome;
         if (failure != null) {
-            delivered.put(failure, outcome);
+            stepExceptions.put(failure, outcome);
         }
     }
 
     /**
-     * Returns whether an exception counts as a bug. A misuse always does. If the workflow lists its business failures
-     * in {@code failOn}, so does every other exception; without that list, only the typical programming errors do.
+     * Returns whether an exception counts as a bug. A misuse of the workflow API always does. If the workflow lists its
+     * business failures in {@code failOn}, so does every other exception; without that list, only the typical
+     * programming errors do.
      */
     boolean isBug(Throwable failure) {
         if (hasMisuse(failure)) {
@@ -89,20 +90,21 @@ public final class Bugs {
         if (!isBug(failure)) {
             return;
         }
-        ChildRetention.extend(execution, failure, /* limit= */ Long.MAX_VALUE); // A blocked run does not expire.
-        String bug = failOn.isEmpty() || hasMisuse(failure)
+        // A blocked run does not expire, so it sets no limit to retaining its failed children for a retry.
+        ChildRetention.extend(execution, failure, /* limit= */ Long.MAX_VALUE);
+        String hasThrown = failOn.isEmpty() || hasMisuse(failure)
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";
-        Throwable ofStep = fromStep(failure);
+        Throwable ofStep = findStepException(failure);
         if (ofStep != null && isBug(ofStep)) {
-            StoredRecord step = Objects.requireNonNull(delivered.get(ofStep));
+            StoredRecord step = Objects.requireNonNull(stepExceptions.get(ofStep));
             blockingStep = step.position();
             List<String> later = RetryRules.stepsAfter(blockingStep, execution.records());
             String warning = later.isEmpty()
                     ? ""
                     : ", after which the body has called " + String.join(", ", later)
                             + "; a retry does not reverse that, and must be forced";
-            throw execution.block("the step " + step.name() + bug + warning, failure);
+            throw execution.block("the step " + step.name() + hasThrown + warning, failure);
         }
         ChildFailure child = execution.childExceptions.describe(failure);
         if (child != null) {
@@ -110,16 +112,18 @@ public final class Bugs {
         }
         boolean failsOnTimeout = failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException;
         if (!failsOnTimeout) {
-            throw execution.blockAsMisfit("its body" + bug + describeOmittedFields(), failure);
+            throw execution.blockAsMisfit("its body" + hasThrown + describeOmittedFields(), failure);
         }
     }
 
     /** Names the fields that the latest step's recorded exception lacks, which may have broken a catch block. */
     private String describeOmittedFields() {
-        String fields = latest == null || latest.kind() != Kind.FAILURE ? "" : FailureReport.omittedIn(latest);
-        return latest == null || fields.isEmpty()
+        String fields = latestOutcome == null || latestOutcome.kind() != Kind.FAILURE
                 ? ""
-                : "; the recorded exception of " + latest.name() + " lacks " + fields
+                : FailureReport.omittedIn(latestOutcome);
+        return latestOutcome == null || fields.isEmpty()
+                ? ""
+                : "; the recorded exception of " + latestOutcome.name() + " lacks " + fields
                         + ". If the handler needs that, catch the exception inside the step";
     }
 
@@ -129,12 +133,12 @@ public final class Bugs {
 
     /** Names the step or child that has thrown an exception or one of its causes; empty if none has. */
     String origin(@Nullable Throwable failure) {
-        StoredRecord step = delivered.get(fromStep(failure));
+        StoredRecord step = stepExceptions.get(findStepException(failure));
         return step != null ? step.name() : execution.childExceptions.textOfEnd(failure);
     }
 
-    private @Nullable Throwable fromStep(@Nullable Throwable failure) {
-        return chain(failure).filter(delivered::containsKey).findFirst().orElse(null);
+    private @Nullable Throwable findStepException(@Nullable Throwable failure) {
+        return chain(failure).filter(stepExceptions::containsKey).findFirst().orElse(null);
     }
 
     static Stream<Throwable> chain(@Nullable Throwable failure) {

@@ -63,6 +63,6 @@ final class ChildExceptions {
 
     /** Returns the records that have followed the exception of a child. */
     List<StoredRecord> recordsAfterException(Child<?> child) {
-        return execution.history().since(child.thrownAt);
+        return execution.history().since(child.recordsBeforeException);
     }
 }

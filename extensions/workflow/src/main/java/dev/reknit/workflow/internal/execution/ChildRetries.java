@@ -40,9 +40,9 @@ import java.util.Map;
  *       {@code await} waits again. Resuming is idempotent, so a crash may interrupt it.
  * </ol>
  *
- * <p>A retry record has the kind {@code PATCH}, and differs from a patch in its name. Its payload is a list of ints:
- * the position of the first record to set aside, or 0 for none, and then the position and attempt of each child,
- * beginning with the child whose exception has ended the body.
+ * <p>A retry record shares the kind {@code PATCH} with the records of {@code Workflows.patched}, and has a reserved
+ * name. Its payload is a list of ints: the position of the first record to set aside, or 0 for none, and then the
+ * position and attempt of each child, beginning with the child whose exception has ended the body.
  */
 final class ChildRetries {
     /** The offset of the first child in the payload of a retry record. */
@@ -64,11 +64,11 @@ final class ChildRetries {
         if (failed == null || !execution.isRetried() || !execution.history().isAtStoredEnd()) {
             return;
         }
-        // The run's reason is what stores the operator's request, until the retry record is written.
+        // Until the retry record is written, only the reason (a text stored with the run) has the operator's request.
         String request = RunReason.of(execution.run).withoutMarks().text();
         execution.haltIfOnlyReplaying();
         try {
-            if (!mayRetry(execution, failure, failed)) {
+            if (!checkRetryable(execution, failure, failed)) {
                 return;
             }
             Map<Integer, Integer> attempts = execution.accessStore(() -> nextAttempts(execution, failed));
@@ -82,8 +82,9 @@ final class ChildRetries {
             }
             execution.append(retryRecord(execution, failed, attempts));
         } catch (Halt stop) {
-            // A halt in this state is a suspension, as for an outage of the store. The request must outlast it.
-            if (stop.state == RunState.RUNNING) {
+            // A suspension, as for an outage of the store, replaces the reason too. So it has to store the request.
+            boolean isSuspension = stop.state == RunState.RUNNING;
+            if (isSuspension) {
                 throw execution.halt(stop.state, stop.due, request, stop.getCause());
             }
             throw stop;
@@ -92,7 +93,7 @@ final class ChildRetries {
     }
 
     /** Returns false if the parent has to fail instead. If the child is the obstacle, publishes the reason. */
-    private static boolean mayRetry(Execution execution, Throwable failure, Child<?> failed) {
+    private static boolean checkRetryable(Execution execution, Throwable failure, Child<?> failed) {
         if (!execution.bugs.isBug(failure) && execution.needsCompensation()) {
             return false; // The code has changed, so that this failure now compensates the run.
         }
@@ -113,14 +114,15 @@ final class ChildRetries {
     private static Map<Integer, Integer> nextAttempts(Execution execution, Child<?> failed) {
         Map<Integer, Integer> attempts = new LinkedHashMap<>();
         int next = nextAttempt(execution, failed);
-        if (next <= failed.attempt) {
+        boolean isResumed = next > failed.attempt;
+        if (!isResumed) {
             return attempts;
         }
         attempts.put(failed.position, next);
         for (Child<?> each : execution.children.pendingWhenThrown(failed)) {
             int attempt = nextAttempt(execution, each);
-            // Besides a child that is resumed now, this lists one that an earlier retry has resumed, because the record
-            // of that retry may be among those that are set aside.
+            // List each child that is past its first attempt, even if an earlier retry has resumed it. The record of
+            // that retry may now be set aside.
             if (attempt > 1) {
                 attempts.put(each.position, attempt);
             }
@@ -186,7 +188,7 @@ final class ChildRetries {
             int attempt = children.getInt();
             Child<?> child = execution.children.expect(position, attempt);
             if (execution.isLive() && !execution.isCancelled()) {
-                execution.haltIfOnlyReplaying();
+                execution.haltIfOnlyReplaying(); // A replay that only verifies the history must not write.
                 execution.accessStore(() -> {
                     resume(execution, child);
                     return true;

@@ -212,7 +212,7 @@ public final class ChildRuns {
         if (record.kind() != Kind.MESSAGE) {
             return false;
         }
-        // The message may also be of an earlier attempt, or of a child from before a continuation.
+        // The message matches no child if it is early, of an earlier attempt, or from before Workflows.continueWith.
         UUID id = Objects.requireNonNull(WaitRecords.messageId(record.payload()));
         Child<?> child = unfinished.remove(id);
         if (child != null) {
@@ -250,7 +250,7 @@ public final class ChildRuns {
      * exception. If {@code failed} is null, returns those that are pending now.
      */
     List<Child<?>> pendingWhenThrown(@Nullable Child<?> failed) {
-        int limit = failed == null ? NEVER : failed.thrown;
+        int limit = failed == null ? NEVER : failed.thrownMoment;
         return byPosition.values().stream()
                 .filter(each -> each == failed || each.wasPendingAt(limit))
                 .toList();
@@ -318,20 +318,20 @@ public final class ChildRuns {
 
         /**
          * The number of records that the parent had replayed or written when {@link #await} first threw. A retry sets
-         * aside the later records. This is a place in the history, unrelated to the moments below.
+         * aside the later records.
          */
-        transient int thrownAt;
+        transient int recordsBeforeException;
 
         private final transient UUID id;
 
         /** The {@link ChildRuns#moment} at which the body started this child. */
-        private final transient int started = ++moment;
+        private final transient int startedMoment = ++moment;
 
         /** The moment at which the body first saw the end of the current attempt; until then {@code NEVER}. */
-        private transient int seen;
+        private transient int seenMoment;
 
         /** The moment at which {@link #await} first threw that attempt's exception; until then {@code NEVER}. */
-        private transient int thrown;
+        private transient int thrownMoment;
 
         /** The parent's record of the message with this child's outcome; null until that is received. */
         @Nullable
@@ -347,8 +347,8 @@ public final class ChildRuns {
 
         /** Begins to expect the outcome of the current attempt, unless that has arrived {@link ChildRuns#early}. */
         private void expectOutcome() {
-            seen = NEVER;
-            thrown = NEVER;
+            seenMoment = NEVER;
+            thrownMoment = NEVER;
             report = early.remove(messageId());
             if (report == null) {
                 unfinished.put(messageId(), this);
@@ -356,12 +356,12 @@ public final class ChildRuns {
         }
 
         private void noteSeen() {
-            seen = Math.min(seen, ++moment);
+            seenMoment = Math.min(seenMoment, ++moment);
         }
 
         /** Returns whether the body had started this child before a {@link ChildRuns#moment}, but not seen its end. */
         private boolean wasPendingAt(int limit) {
-            return started < limit && seen >= limit;
+            return startedMoment < limit && seenMoment >= limit;
         }
 
         UUID messageId() {
@@ -405,9 +405,9 @@ public final class ChildRuns {
             noteSeen();
             Execution.Outcome outcome = outcome(report);
             if (outcome.failure() != null) {
-                if (thrown == NEVER) {
-                    thrown = moment;
-                    thrownAt = execution.history().passed();
+                if (thrownMoment == NEVER) {
+                    thrownMoment = moment;
+                    recordsBeforeException = execution.history().passed();
                 }
                 execution.childExceptions.delivered(outcome.failure(), this);
             }

@@ -74,7 +74,7 @@ public final class Continuation {
         return latestContinuation == null ? 0 : HEADER_BYTES;
     }
 
-    /** Returns the epoch in which the history began. */
+    /** Returns the epoch, the count of the run's claims, at which the history began. */
     long firstEpoch() {
         return latestContinuation == null
                 ? 0
@@ -114,7 +114,7 @@ public final class Continuation {
         byte[] arguments = call.encode(execution);
         ByteBuffer payload = ByteBuffer.allocate(HEADER_BYTES + arguments.length)
                 .putLong(run.epoch())
-                .putLong(earlierRecords() + execution.records().size() + 1)
+                .putLong(earlierRecords() + execution.records().size() + 1) // The commit counts as a record too.
                 .put(arguments);
         requested = new Requested(next.workflow().version(), position, payload);
         // The halt only unwinds the body. The run is released by commitIfRequested.
@@ -142,21 +142,28 @@ public final class Continuation {
         RunStore store = execution.engine.store();
         long now = execution.now();
         List<StoredRecord> records = execution.records();
-        int kept = ParentLink.in(records) == null ? 1 : 2; // The start record, and a child's link to its parent.
+        int keptRecords = ParentLink.in(records) == null ? 1 : 2; // The start record, and a child's link to its parent.
         // The attempt field of a continuation's record counts the continuations of the run.
         int count = latestContinuation == null ? 1 : latestContinuation.attempt() + 1;
         StoredRecord first = new StoredRecord(
-                /* index= */ kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
-        StoredRecord published = Published.carriedOver(records, kept + 1);
+                /* index= */ keptRecords,
+                next.position,
+                Kind.PATCH,
+                NAME,
+                now,
+                /* attempt= */ count,
+                /* error= */ "",
+                next.payload.array());
+        StoredRecord published = Published.carriedOver(records, keptRecords + 1);
         Set<UUID> retired = execution.accessStore(this::obsoleteMessages);
-        int index = records.size();
-        // No step of the new history has begun, so the next owner may take any patch.
+        int index = records.size(); // For the test hooks, this commit is the next record of the old history.
+        // The stored reason tells the next owner that no step has begun, so that Workflows.patched may return true.
         execution.patches.noteBetweenSteps();
         String reason = execution.patches.reasonForRelease(/* unwritten= */ null);
         execution.beforeWrite(index);
         execution.accessStore(() -> {
             store.together(() -> {
-                store.truncate(run, next.version, kept, retired);
+                store.truncate(run, next.version, keptRecords, retired);
                 store.record(run, first, RunState.RUNNING);
                 store.release(run, RunState.WAITING, now, reason, published);
             });

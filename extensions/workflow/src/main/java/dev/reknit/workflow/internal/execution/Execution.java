@@ -185,7 +185,7 @@ public final class Execution {
             recordRetryOfBlockingStep();
             return ending.end(runBody());
         } catch (Halt stop) {
-            // For a second execution, this process keeps the run; see inEitherOrder.
+            // The run is not released if inEitherOrder is about to execute it again.
             return order.needsSecondExecution(halt) ? null : ending.release(stop);
         } catch (Throwable broken) {
             return ending.release(block("it cannot be executed", broken));
@@ -217,19 +217,20 @@ public final class Execution {
 
     private Outcome runBody() {
         StoredRecord first = continuation.start(history);
-        Object[] start; // The random seed, the arguments, and a flag that an earlier release did not write.
+        Object[] startParts; // The random seed, the arguments, and a flag that an earlier release did not write.
         try {
-            start = workflow.values.decodeArray(first.payload(), continuation.startOffset());
+            startParts = workflow.values.decodeArray(first.payload(), continuation.startOffset());
         } catch (RuntimeException unreadable) {
             throw blockAsMisfit("its arguments cannot be read", unreadable);
         }
-        boolean isOfEarlierRelease = start.length < WorkflowVersion.START_PARTS;
-        clock = new BodyClock(engine.store(), history, (byte[]) start[0], isOfEarlierRelease);
+        boolean isOfEarlierRelease = startParts.length < WorkflowVersion.START_PARTS;
+        clock = new BodyClock(engine.store(), history, (byte[]) startParts[0], isOfEarlierRelease);
+        // The arguments may have a set or map that determines the order of the steps.
         order.noteReceived(workflow.values, first, continuation.startOffset());
         awaitsEntry = true;
         clock.enterStart(first.time(), isFirstExecution());
         try {
-            return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
+            return new Outcome(workflow.invoke(served.receiver, (Object[]) startParts[1]), null);
         } catch (Throwable failure) {
             // If the call has not reached the woven code, the exception is not one of the body.
             if (awaitsEntry) {
@@ -470,7 +471,7 @@ public final class Execution {
         return next != null && next.kind() == kind && next.name().equals(name);
     }
 
-    /** Returns whether the next record is a further attempt at a position. */
+    /** Returns whether the next record is a further attempt or the outcome of the step at a position. */
     boolean continuesAt(int at) {
         StoredRecord next = history.peek();
         return next != null && next.position() == at && next.kind() != Kind.CANCEL;
@@ -533,7 +534,7 @@ public final class Execution {
     }
 
     Halt cancel() {
-        return halt(RunState.CANCELLED, 0, "", null);
+        return halt(RunState.CANCELLED, /* due= */ 0, /* reason= */ "", /* cause= */ null);
     }
 
     boolean isUndoing() {
@@ -562,6 +563,7 @@ public final class Execution {
         if (failure instanceof Error) {
             throw block("it has thrown an error", failure);
         }
+        // This clears the interrupt. RunEnding restores it for a direct caller after the release; a worker ignores it.
         if ((Thread.interrupted() || failure instanceof InterruptedException) && !background) {
             throw suspend(new InterruptedException("the caller was interrupted"));
         }
@@ -617,6 +619,7 @@ public final class Execution {
     /** Writes a record, stores a reason with the run, and learns whether cancellation was requested. */
     StoredRecord write(StoredRecord record, String reason) {
         beforeWrite(record.index());
+        // The record of an atomic step must not be written later, without the step's changes.
         unwritten = AtomicUnit.current() == null ? record : null;
         RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
         cancelled = accessStore(() -> engine.store().record(run, record, state, reason));

@@ -125,6 +125,7 @@ public final class Patches {
             return known;
         }
         String name = PREFIX + patch;
+        // During a replay, the history has the answer. After it, this execution decides.
         boolean taken = execution.isLive() ? enabled && isSafeToTake(patch) : execution.isNext(Kind.PATCH, name);
         answers.put(patch, taken);
         if (taken) {
@@ -196,7 +197,7 @@ public final class Patches {
                 : RunReason.IN_STEP + PatchMarks.of(patchesOfAllOwners);
     }
 
-    /** Returns whether a record shows that no step is in progress. */
+    /** Returns whether a record is <em>progress</em>: it proves that no earlier step is left without a record. */
     static boolean isProgress(StoredRecord record) {
         return record.kind() != Kind.CLOCK && record.kind() != Kind.RETRY;
     }

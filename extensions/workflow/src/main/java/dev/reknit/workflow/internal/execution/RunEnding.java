@@ -80,7 +80,7 @@ public final class RunEnding {
             return null;
         }
         if (failure == null) {
-            finish(RunState.DONE, "", null, encodeResult(outcome.value()));
+            finish(RunState.DONE, /* reason= */ "", /* failure= */ null, encodeResult(outcome.value()));
         } else {
             endAsFailed(failure);
         }
@@ -126,6 +126,7 @@ public final class RunEnding {
             replayOrRecordUndo(failure);
             compensate();
         } else {
+            // An operator may retry this run, so retain its failed children, at most as long as the run itself.
             ChildRetention.extend(execution, failure, execution.now() + retention(RunState.FAILED));
         }
         String reason = failure.getClass().getName();
@@ -201,8 +202,8 @@ public final class RunEnding {
         // A failed run that an operator can retry, being neither compensated nor a child, is retained for keepFailed.
         boolean allowsRetry =
                 state == RunState.FAILED && !execution.isUndoing() && ParentLink.in(execution.records()) == null;
-        // The application may rely on reusing a key after keep. A run with unawaited children is compensated only if
-        // one of them still runs. Its retention must not depend on that chance, so it is always keep.
+        // Whether a run with unawaited children is compensated depends on whether one of them happens to be running.
+        // The time at which the application can reuse its key must not depend on that, so it is always keep.
         boolean mustFreeKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
         return allowsRetry && !mustFreeKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
     }
@@ -259,6 +260,7 @@ public final class RunEnding {
      * record is encrypted.
      */
     private Halt withBlockRecord(Halt stop) {
+        // A release writes at most one record, and a history cannot begin with this one.
         if (stop.unwritten != null || execution.history().size() == 0) {
             return stop;
         }
@@ -274,7 +276,7 @@ public final class RunEnding {
     }
 
     private static byte[] encodeReport(Throwable failure) {
-        return FailureReport.of(failure, true).encode();
+        return FailureReport.of(failure, /* withTrace= */ true).encode();
     }
 
     /** Returns the exception for a caller that gets no outcome: the run is blocked, cancelled or still active. */

@@ -91,7 +91,7 @@ public final class StepCall implements DurableAttempts {
     /** The thread's current step before {@link #begin}, which {@link #finish} restores. */
     private @Nullable StepCall outer;
     /** The number of recorded failed attempts, including those of earlier executions. */
-    private int failed;
+    private int failedAttempts;
 
     private long firstFailureMillis;
     private String lastErrorClass = "";
@@ -178,7 +178,7 @@ public final class StepCall implements DurableAttempts {
         }
         // The last case is a crash during the step, which has left no record.
         boolean mayHaveRunBefore =
-                hasUnsavedResult || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep();
+                hasUnsavedResult || failedAttempts > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep();
         awaitAttempt(execution.isRetried() ? 0 : due, mayHaveRunBefore); // An operator's retry skips the delay.
         outer = CURRENT.get();
         CURRENT.set(this);
@@ -191,8 +191,8 @@ public final class StepCall implements DurableAttempts {
     }
 
     /**
-     * Returns whether a replay skips an {@code UNSAVED} record. Such a record says that the step has returned a result
-     * that cannot be encoded. It blocks the run, until an operator's retry repeats the step.
+     * Returns whether a replay skips the {@code UNSAVED} record that it has just read. Such a record says that the step
+     * has returned a result that cannot be encoded. It blocks the run, until an operator's retry repeats the step.
      */
     private boolean isUnsavedStepRetried() {
         boolean wasRepeatedEarlier = execution.continuesAt(position);
@@ -209,7 +209,8 @@ public final class StepCall implements DurableAttempts {
 
     private void countFailedAttempt(StoredRecord attempt) {
         lastErrorClass = attempt.error();
-        if (failed++ == 0) {
+        failedAttempts++;
+        if (failedAttempts == 1) {
             firstFailureMillis = attempt.time();
         }
     }
@@ -262,7 +263,7 @@ public final class StepCall implements DurableAttempts {
 
     /** Runs an attempt and writes its result in one transaction. Sets {@link #outcome} only if that commits. */
     private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
-        AtomicStep step = new AtomicStep();
+        AtomicStep step = new AtomicStep(); // Begins the transaction, and knows whether it has committed.
         lock.lock();
         try {
             if (isOver()) {
@@ -320,8 +321,8 @@ public final class StepCall implements DurableAttempts {
      * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
      * the store.
      */
-    private void haltUnlessRolledBack(Exception failure, boolean keptInMemory) {
-        if (keptInMemory || CommitFailures.isOfStore(failure) || storeHasFurtherRecord()) {
+    private void haltUnlessRolledBack(Exception failure, boolean isCommittedInMemory) {
+        if (isCommittedInMemory || CommitFailures.isOfStore(failure) || storeHasFurtherRecord()) {
             execution.engine.report(failure);
             throw execution.suspendWithDelay(failure);
         }
@@ -337,12 +338,12 @@ public final class StepCall implements DurableAttempts {
 
     @Override
     public int failed() {
-        return failed;
+        return failedAttempts;
     }
 
     @Override
     public long elapsedNanos() {
-        return failed == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(execution.now() - firstFailureMillis);
+        return failedAttempts == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(execution.now() - firstFailureMillis);
     }
 
     @Override
@@ -461,7 +462,7 @@ public final class StepCall implements DurableAttempts {
     /** Creates a record of the current attempt, and puts the fingerprint before its payload. */
     private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
         return execution.record(
-                position, kind, operation.stepName(), failed + 1, failure, fingerprint.followedBy(payload));
+                position, kind, operation.stepName(), failedAttempts + 1, failure, fingerprint.followedBy(payload));
     }
 
     /**

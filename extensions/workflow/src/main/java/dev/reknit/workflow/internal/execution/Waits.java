@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A sleep has one {@code SLEEP} record. A wait for a message ends with a {@code MESSAGE} or {@code TIMEOUT} record,
  * which follows an {@code AWAIT} record with the due time only if the run really had to wait.
  *
+ * <p>A message is <em>in time</em> if it was sent by the due time. A later one is left for the next wait. The exception
+ * is the first read of a wait that begins now: it takes any stored message, because the sender's clock may be ahead.
+ *
  * <p>A wait is measured from the {@linkplain BodyClock#waitStart time that the body has read}, if it has read one,
  * since it may have computed the duration from that time.
  */
@@ -120,14 +123,14 @@ public final class Waits {
     }
 
     private void awaitEndOfSleep(long due) {
-        // No earlier execution can have passed a sleep that is not over, so none has begun the next step. The run may
-        // therefore take a patch.
+        // Workflows.patched returns true only if no earlier execution can have begun the next step. That is certain
+        // while the sleep is not over.
         if (execution.now() < due) {
             execution.patches.noteBetweenSteps();
         }
         await(due, /* reason= */ "", SLEEP_METHOD);
-        // Only a cancellation ends the wait early. Once the sleep is over, an earlier execution may have begun the next
-        // step. That step then handles a cancellation, so that it is compensated.
+        // Only a cancellation ends the wait early. A cancellation after the due time is left to the next step: an
+        // earlier execution may have begun that step, which then has to be compensated too.
         if (execution.now() < due) {
             execution.haltIfCancelled();
         }
@@ -138,7 +141,7 @@ public final class Waits {
         int position = execution.nextPosition();
         Values values = workflow.valuesOf(type);
         boolean beginsNow = millis >= 0 && execution.clock().isWaitStartNow();
-        // If the message has another type, the check blocks the run before the message is consumed.
+        // If the message has another type, decoding it blocks the run before the message is consumed.
         StoredRecord record = replayOrReceive(
                 new MessageWait(position, topic, RECEIVE_METHOD, /* children= */ "", beginsNow),
                 execution.clock().waitStart() + millis,
@@ -175,13 +178,17 @@ public final class Waits {
      *
      * @param called the method that the body has called
      * @param children the labels of the awaited children, if any
-     * @param beginsNow whether the timeout is measured from a time of this execution. Any message that is already
-     *     stored is then in time, even if its sender's clock was ahead
+     * @param beginsNow whether the timeout is measured from a time of this execution, instead of a replayed one
      */
     private record MessageWait(int position, String topic, Method called, String children, boolean beginsNow) {
         /** Returns the name of the wait's records, which is also the reason of the parked run. */
         String recordName() {
             return StoredRun.RECEIVING + topic;
+        }
+
+        /** Returns the latest time at which a message may have been sent to be in time. */
+        long sentBy(long due, boolean isFirstRead) {
+            return beginsNow && isFirstRead ? Long.MAX_VALUE : due;
         }
 
         /** Returns the payload of the {@code AWAIT} record. */
@@ -229,7 +236,13 @@ public final class Waits {
     }
 
     /**
-     * Returns the next message, or null after the timeout. Halts instead of waiting if that is safe.
+     * Returns the next message that is in time, or null after the timeout. While there is neither, the run is parked,
+     * except in two cases:
+     *
+     * <ul>
+     *   <li>If the body would notice the halt, the run waits on its thread until the due time.
+     *   <li>A loop of messages waits on its thread for a limited time, provided that a thread can be spared.
+     * </ul>
      *
      * @param isResumed whether an earlier execution has begun this wait, and has written its {@code AWAIT} record
      */
@@ -237,42 +250,48 @@ public final class Waits {
         execution.haltIfOnlyReplaying();
         mailbox().beginWait(request.topic);
         long keepsThreadUntil = isResumed ? PARKS_AT_ONCE : loopKeepsThreadUntil();
-        boolean hasAwaitRecord = isResumed;
-        while (true) {
+        for (boolean isFirstRead = !isResumed; ; isFirstRead = false) {
             execution.haltIfCancelled();
             // Check the time before reading, so that no message that arrived in time is missed.
             boolean expired = execution.now() >= due;
-            boolean acceptsAnyMessage = request.beginsNow && !hasAwaitRecord;
-            Message message = readMessage(request.topic, acceptsAnyMessage ? Long.MAX_VALUE : due);
+            Message message = readMessage(request.topic, request.sentBy(due, isFirstRead));
             if (message != null || expired) {
                 mailbox().endWait();
                 return message;
             }
-            boolean canUnwind = Unwinding.isSafe(workflow, request.called);
-            boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
-            if (!hasAwaitRecord) {
-                appendAwait(request, due, keepsThread);
-                hasAwaitRecord = true;
+            boolean mayPark = Unwinding.isSafe(workflow, request.called);
+            boolean loopKeepsThread = mayPark && canKeepThread(keepsThreadUntil);
+            if (isFirstRead) {
+                appendAwait(request, due, loopKeepsThread);
             }
-            if (execution.isCancelled() || !canUnwind) {
-                // The run is not parked. If it is cancelled, this returns at once, and the next round halts.
+            if (execution.isCancelled() || !mayPark) {
+                // If that write has revealed a cancellation, this returns at once, and the next round halts.
                 awaitMessageOnThread(request.topic, due, /* until= */ due);
-            } else if (keepsThread) {
-                awaitMessageOnThread(request.topic, due, /* until= */ Math.min(due, keepsThreadUntil));
-                // A loop gives up its thread if an operator has paused the store.
-                if (execution.accessStore(execution.engine.store()::isPaused)) {
-                    throw execution.park(due, request.recordName());
-                }
+            } else if (loopKeepsThread) {
+                awaitMessageInLoop(request, due, keepsThreadUntil);
             } else {
                 throw execution.park(due, request.recordName());
             }
         }
     }
 
+    private boolean canKeepThread(long keepsThreadUntil) {
+        return execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
+    }
+
+    /** Waits on the thread although the run could be parked. Then parks it if an operator has paused the store. */
+    private void awaitMessageInLoop(MessageWait request, long due, long keepsThreadUntil) {
+        awaitMessageOnThread(request.topic, due, /* until= */ Math.min(due, keepsThreadUntil));
+        if (execution.accessStore(execution.engine.store()::isPaused)) {
+            throw execution.park(due, request.recordName());
+        }
+    }
+
     /**
      * Returns the time until which a new wait prefers its thread to being parked. Only a loop of messages does, for a
-     * time that grows with the cost of a replay. A resumed wait does not, because it writes no further record: each
-     * crash while it keeps its thread would count as a claim without progress, and a few of those block the run.
+     * time that grows with the cost of a replay. A resumed wait does not, because it writes no further record. A run is
+     * blocked if its process dies several times with no record in between, so unrelated crashes during that wait could
+     * block it.
      */
     private long loopKeepsThreadUntil() {
         return received.size() >= LOOP_MESSAGES
@@ -399,7 +418,7 @@ public final class Waits {
         if (execution.isCancelled() || execution.now() >= due) {
             return;
         }
-        // Only one run that is suspected of crashing processes executes at a time. This one now lets the next begin.
+        // Runs whose processes have died repeatedly execute one at a time. If this is one, let the next begin.
         execution.engine.clearSuspect(execution.run);
         RunOwner.Wait wait = execution.engine.beginWait(forChild);
         try (wait) {

@@ -14,18 +14,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the parent of a child run, and sends it the child's outcome. The link is the child's second record.
  *
- * <p>An earlier release would not notify the parent. The record therefore has the kind {@code PATCH}: such a release
- * takes it for a code change that it lacks, and leaves the run to other processes. Its position is -1, which otherwise
- * denotes a compensated step and forbids a retry. So no release retries a failed child without its parent, which may
- * have acted on the failure. The link is stored in the record's name, which is not encrypted, so an operator needs no
- * encryption key to abandon a child.
+ * <p>The record uses its fields as follows:
+ *
+ * <ul>
+ *   <li>Its kind is {@code PATCH}. A release without children, which would not notify the parent, takes it for a code
+ *       change that it lacks, and leaves the run to other processes.
+ *   <li>Its position is -1, like that of a compensation, which makes every release refuse to retry the run. A failed
+ *       child must be retried through its parent, which may have acted on the failure.
+ *   <li>Its name has the parent's workflow and key. Names are not encrypted, so an operator needs no encryption key to
+ *       abandon a child.
+ * </ul>
  *
  * @param attempt 1 at first; each retry raises it
  */
 public record ParentLink(String workflow, String key, int attempt) {
     /**
-     * The message to the parent has this byte or {@link #DONE}, and then the child's exception or result. The message
-     * of a cancelled child is empty.
+     * The message to the parent begins with this byte or {@link #DONE}, followed by the child's exception or result.
+     * The message of a cancelled child is empty.
      */
     public static final byte FAILED = 1;
 
@@ -85,7 +90,7 @@ public record ParentLink(String workflow, String key, int attempt) {
                         .array();
         long now = store.now();
         StoredRun parent = store.find(workflow, key);
-        if (parent == null || parent.state().hasEnded()) {
+        if (parent == null || parent.state().hasEnded()) { // Nobody would receive the message.
             write.run();
             return;
         }

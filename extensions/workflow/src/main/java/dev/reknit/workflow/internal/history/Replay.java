@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #takeSetAside} finds their records by name and arguments. Any other call gets position 4.
  *
  * <p>Independently of retries, {@link #bringForward} lets the body call recorded steps in another order. A step that is
- * moved keeps its position, but takes the <em>place</em> of another, which determines the time that the body sees next.
+ * moved keeps its position. Its <em>place</em> is the position of the step whose turn it has taken, and determines the
+ * time that the body sees next.
  */
 public final class Replay {
     /** The records that were stored when this cursor was created. */
@@ -46,7 +47,7 @@ public final class Replay {
     private final Map<Integer, Integer> places = new HashMap<>();
 
     /** The cursor, as an index in {@link #toReplay}. */
-    private int next = 1; // Record 0 has the run's arguments.
+    private int cursor = 1; // Record 0 has the run's arguments.
 
     /** The highest position that is stored or allocated, including those that were set aside. */
     private int highestPosition;
@@ -61,21 +62,21 @@ public final class Replay {
             if (each.kind() == Kind.RETRY) {
                 setAsideFrom(each.position());
             } else if (each.kind() != Kind.BLOCK) {
-                int first = RetryRules.firstSetAside(each); // The retry of a child sets records aside too.
-                if (first > 0) {
-                    setAsideFrom(first);
+                int fromPosition = RetryRules.firstSetAside(each); // The retry of a child sets records aside too.
+                if (fromPosition > 0) {
+                    setAsideFrom(fromPosition);
                 }
                 toReplay.add(each);
-                setAside.remove(each.position());
+                setAside.remove(each.position()); // The body has repeated this call, if it was set aside.
             }
         }
     }
 
     /** Removes the first record with a position and all later ones from the replay, and keeps their outcomes. */
     private void setAsideFrom(int position) {
-        int first = (int)
+        int index = (int)
                 toReplay.stream().takeWhile(each -> each.position() != position).count();
-        List<StoredRecord> tail = toReplay.subList(first, toReplay.size());
+        List<StoredRecord> tail = toReplay.subList(index, toReplay.size());
         tail.stream().filter(Replay::isOutcome).forEach(each -> setAside.put(each.position(), each));
         tail.clear();
     }
@@ -89,12 +90,12 @@ public final class Replay {
 
     /** Returns the next stored record; null if all have been replayed. */
     public @Nullable StoredRecord peek() {
-        return next < toReplay.size() ? toReplay.get(next) : null;
+        return cursor < toReplay.size() ? toReplay.get(cursor) : null;
     }
 
     /** Consumes the record that {@link #peek} has returned. */
     public void advance() {
-        next++;
+        cursor++;
     }
 
     /** Consumes the next record if it has the given kind and position; otherwise returns null. */
@@ -141,9 +142,9 @@ public final class Replay {
         hasProgressed |= record.kind() != Kind.CLOCK;
     }
 
-    /** Returns the number of records that this execution has replayed or appended. */
+    /** Returns the number of records that this execution has replayed or appended, as a bookmark for {@link #since}. */
     public int passed() {
-        return next + appended.size();
+        return cursor + appended.size();
     }
 
     /** Returns the records that follow an earlier value of {@link #passed}. */
@@ -165,13 +166,13 @@ public final class Replay {
      * are.
      */
     public void bringForward(String name, Fingerprint arguments) {
-        for (int i = next; i < toReplay.size(); i++) {
+        for (int i = cursor; i < toReplay.size(); i++) {
             StoredRecord record = toReplay.get(i);
             if (!isOfStep(record) && record.kind() != Kind.CLOCK) {
                 return;
             }
             if (isOutcome(record) && isOfCall(record, name, arguments)) {
-                swap(Objects.requireNonNull(peek()).position(), record.position(), toReplay.subList(next, i + 1));
+                swap(Objects.requireNonNull(peek()).position(), record.position(), toReplay.subList(cursor, i + 1));
                 return;
             }
         }

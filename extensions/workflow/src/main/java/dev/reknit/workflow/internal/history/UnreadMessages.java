@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Finds and reports the messages that a run has not received. */
+/**
+ * Finds and reports the messages that a run has not received. A message stays in the inbox, so only a {@code MESSAGE}
+ * record shows that it was received. That record has the message's id in its payload, and the topic in its name. If the
+ * payload is encrypted and the key is missing, the record stands for the oldest message of its topic.
+ */
 public final class UnreadMessages {
     private UnreadMessages() {}
 
@@ -27,10 +31,7 @@ public final class UnreadMessages {
         return run == null ? sent : among(sent, store.index().records(run));
     }
 
-    /**
-     * Returns the messages that are not in a history. Without the encryption key, a record shows only the topic of its
-     * message, and then stands for the oldest one with that topic.
-     */
+    /** Returns the application's messages that have no record in a history. */
     public static List<Message> among(List<Message> sent, List<StoredRecord> history) {
         return withInternal(sent, history).stream()
                 .filter(each -> !each.isInternal())
@@ -40,13 +41,13 @@ public final class UnreadMessages {
     /** Like {@link #among}, but includes the outcomes of children. */
     public static List<Message> withInternal(List<Message> sent, List<StoredRecord> history) {
         Set<UUID> received = new HashSet<>();
-        Map<String, Integer> encryptedByName = new HashMap<>();
+        Map<String, Integer> encryptedByRecordName = new HashMap<>();
         for (StoredRecord each : history) {
             UUID id = each.kind() == StoredRecord.Kind.MESSAGE ? WaitRecords.messageId(each.payload()) : null;
             if (id != null) {
                 received.add(id);
             } else if (each.kind() == StoredRecord.Kind.MESSAGE) {
-                encryptedByName.merge(each.name(), 1, Integer::sum);
+                encryptedByRecordName.merge(each.name(), 1, Integer::sum);
             }
         }
         List<Message> unread = new ArrayList<>();
@@ -55,7 +56,7 @@ public final class UnreadMessages {
                 continue;
             }
             // Each encrypted record accounts for one message of its topic; the messages beyond that count are unread.
-            int recordsLeft = encryptedByName.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum);
+            int recordsLeft = encryptedByRecordName.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum);
             if (recordsLeft < 0) {
                 unread.add(each);
             }

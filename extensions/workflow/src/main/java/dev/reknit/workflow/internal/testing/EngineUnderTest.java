@@ -22,8 +22,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The test support of one engine. An engine that a test has created runs in virtual time alone. An engine of a
- * container outlives the test, and {@linkplain #follow follows} its time instead. Thread-safe.
+ * The test support of one engine. An engine that a test has created runs in virtual time alone, that of
+ * {@link Engine#simulation}. An engine of a container outlives the test, and {@linkplain #follow follows} the test's
+ * time instead: it adds that to the real time. Thread-safe.
  */
 public final class EngineUnderTest implements TestSupport {
     private final Engine engine;
@@ -32,20 +33,20 @@ public final class EngineUnderTest implements TestSupport {
     private volatile @Nullable Simulation followed;
 
     /** The threads that wait for the followed time. */
-    private final Set<Thread> sleepersOfTest = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> waitingThreads = ConcurrentHashMap.newKeySet();
 
     /**
      * Starts due runs when the test's time moves, and remembers ended ones. Null unless a test controls the time, or
      * adds to it.
      */
-    private volatile @Nullable SimulatedRuns simulated;
+    private volatile @Nullable SimulatedRuns simulatedRuns;
 
     /** The test whose time the engine followed when the thread's current background task was submitted. */
-    private final ThreadLocal<@Nullable Simulation> testOfThread = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable Simulation> followedByTask = new ThreadLocal<>();
 
     public EngineUnderTest(Engine engine) {
         this.engine = engine;
-        simulated = engine.simulation == null ? null : new SimulatedRuns(engine.simulation, engine::wakePoller);
+        simulatedRuns = engine.simulation == null ? null : new SimulatedRuns(engine.simulation, engine::wakePoller);
     }
 
     /**
@@ -53,29 +54,29 @@ public final class EngineUnderTest implements TestSupport {
      * the test, and the next test expects the real date again.
      */
     public synchronized Environment.Binding follow(Clock virtual, Simulation test) {
-        if (engine.isClosed() || simulated != null) {
+        if (engine.isClosed() || simulatedRuns != null) {
             return () -> {};
         }
         long began = virtual.nanoTime();
         engine.store.putAhead(() -> TimeUnit.NANOSECONDS.toMillis(virtual.nanoTime() - began));
         SimulatedRuns runs = new SimulatedRuns(test, engine::wakePoller);
         followed = test;
-        simulated = runs;
+        simulatedRuns = runs;
         return () -> {
             runs.close();
             followed = null;
-            releaseSleepers();
+            releaseWaitingThreads();
             engine.store.putAhead(() -> 0);
             engine.resetTimes();
-            simulated = null;
+            simulatedRuns = null;
         };
     }
 
     /** Wakes the threads that wait for the test's time. Their runs outlive the test, and continue in real time. */
-    private void releaseSleepers() {
+    private void releaseWaitingThreads() {
         long began = System.nanoTime();
-        while (!sleepersOfTest.isEmpty() && System.nanoTime() - began < Engine.DRAIN_NANOS) {
-            sleepersOfTest.forEach(LockSupport::unpark);
+        while (!waitingThreads.isEmpty() && System.nanoTime() - began < Engine.DRAIN_NANOS) {
+            waitingThreads.forEach(LockSupport::unpark);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
@@ -87,11 +88,11 @@ public final class EngineUnderTest implements TestSupport {
             return task;
         }
         return test.inBackground(() -> {
-            testOfThread.set(test);
+            followedByTask.set(test);
             try {
                 task.run();
             } finally {
-                testOfThread.remove();
+                followedByTask.remove();
             }
         });
     }
@@ -101,6 +102,7 @@ public final class EngineUnderTest implements TestSupport {
         return followed;
     }
 
+    /** Runs {@code wait} in virtual time. Returns false if the thread has to wait in real time, or continue in it. */
     @Override
     public boolean await(
             BooleanSupplier isDue, BooleanSupplier endsEarly, BiConsumer<Simulation, BooleanSupplier> wait) {
@@ -109,32 +111,34 @@ public final class EngineUnderTest implements TestSupport {
             return true;
         }
         Simulation test = followed;
-        if (test == null || test != testOfThread.get()) { // An execution from before the test waits in real time.
+        if (test == null || test != followedByTask.get()) { // An execution from before the test waits in real time.
             return false;
         }
-        sleepersOfTest.add(Thread.currentThread());
+        waitingThreads.add(Thread.currentThread());
         try {
-            if (followed == test) {
+            if (followed == test) { // The test may have ended before this thread was added.
                 wait.accept(test, () -> followed != test || isDue.getAsBoolean() || endsEarly.getAsBoolean());
             }
         } finally {
-            sleepersOfTest.remove(Thread.currentThread());
+            waitingThreads.remove(Thread.currentThread());
         }
         return followed == test;
     }
 
+    /** Runs the task, which starts the due runs, if the test is waiting for that. */
     @Override
     public void answer(LongSupplier task) {
-        SimulatedRuns runs = simulated;
+        SimulatedRuns runs = simulatedRuns;
         if (runs != null) {
             runs.answer(task);
         }
     }
 
+    /** Keeps the end of a run for {@link #expired}, since one step of virtual time may end the run and purge it. */
     @Override
     public void remember(
             StoredRun run, RunState state, long keep, String reason, StoredRecord last, List<StoredRecord> history) {
-        SimulatedRuns runs = simulated;
+        SimulatedRuns runs = simulatedRuns;
         if (runs != null) {
             runs.remember(run, state, engine.store.now() + keep, reason, last, history);
         }
@@ -142,7 +146,7 @@ public final class EngineUnderTest implements TestSupport {
 
     @Override
     public @Nullable Ended expired(StoredRun run) {
-        SimulatedRuns runs = simulated;
+        SimulatedRuns runs = simulatedRuns;
         return runs == null ? null : runs.expired(run, engine.store.now());
     }
 
@@ -157,7 +161,7 @@ public final class EngineUnderTest implements TestSupport {
 
     @Override
     public void close() {
-        SimulatedRuns runs = simulated;
+        SimulatedRuns runs = simulatedRuns;
         if (runs != null) {
             runs.close();
         }

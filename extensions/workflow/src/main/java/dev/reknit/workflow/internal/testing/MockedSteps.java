@@ -47,7 +47,7 @@ public final class MockedSteps implements TestSupport.Mocks {
      * The first step that a mock has answered although the history has its record next. The replay then blocks the run,
      * and {@link #explain} names this step as the cause.
      */
-    private @Nullable Method skipped;
+    private @Nullable Method firstUnreplayedStep;
 
     /** Identifies the n-th call of a method in a run. {@code earlierRecords} differs after each continuation. */
     private record Call(UUID run, long earlierRecords, Method method, int number) {}
@@ -91,10 +91,12 @@ public final class MockedSteps implements TestSupport.Mocks {
         }
         try {
             return mockito.standIn(receiver, (method, arguments) -> {
-                Execution caller = Execution.current(); // A method reference may be invoked elsewhere.
+                // A call is not a step if a method reference makes it outside of a body, or if it is in the lambda of
+                // startChild or continueWith.
+                Execution caller = Execution.current();
                 return caller == null || caller.defersCalls()
                         ? MockitoAccess.call(receiver, method, arguments)
-                        : of(caller).step(receiver, method, arguments);
+                        : of(caller).answer(receiver, method, arguments);
             });
         } catch (ReflectiveOperationException unusable) {
             throw execution.block(
@@ -104,24 +106,24 @@ public final class MockedSteps implements TestSupport.Mocks {
     }
 
     /** Answers a call on a stand-in by an earlier outcome or the stub, and registers the step's compensation. */
-    private @Nullable Object step(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+    private @Nullable Object answer(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
         Declared declared = Declared.of(method);
         Step step = declared.annotation(Step.class);
         if (step == null) {
             return MockitoAccess.call(mock, method, arguments);
         }
         execution.rethrowHalt();
-        int before = execution.position();
-        Call call = nextCall(method);
+        int positionBefore = execution.position();
+        Call call = countCall(method);
         Outcome outcome = earlierOutcome(mock, call);
         if (outcome == null) {
-            outcome = attempt(mock, method, arguments);
-            if (execution.position() != before) { // A spy has called the real step, which is recorded.
+            outcome = callStub(mock, method, arguments);
+            if (execution.position() != positionBefore) { // A spy has called the real step, which is recorded.
                 return outcome.get();
             }
             outcomes(mock).put(call, Stubbed.of(outcome, method));
         }
-        noteIfSkipped(step, method);
+        noteIfUnreplayed(step, method);
         // Like a real step, a failed one needs no compensation if its changes would have been rolled back.
         boolean isRolledBack = outcome.failure() != null
                 && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
@@ -131,11 +133,11 @@ public final class MockedSteps implements TestSupport.Mocks {
         return outcome.get();
     }
 
-    private void noteIfSkipped(Step step, Method method) {
+    private void noteIfUnreplayed(Step step, Method method) {
         StoredRecord next = execution.history().peek();
         String stepName = step.name().isEmpty() ? method.getName() : step.name();
-        if (skipped == null && next != null && next.name().equals(stepName)) {
-            skipped = method;
+        if (firstUnreplayedStep == null && next != null && next.name().equals(stepName)) {
+            firstUnreplayedStep = method;
         }
     }
 
@@ -148,12 +150,12 @@ public final class MockedSteps implements TestSupport.Mocks {
         execution.undos.push(new Undo(Undo.UNRECORDED, undo, mock, values));
     }
 
-    /** Returns why a replay of saved records has blocked its run. */
+    /** Returns why a replay of saved records has blocked its run: the halt's reason, unless a mock is the cause. */
     public String explain(Halt stop) {
-        return skipped == null
+        return firstUnreplayedStep == null
                 ? stop.reason
-                : "its step " + skipped.getName() + " is called on a mock of "
-                        + skipped.getDeclaringClass().getName()
+                : "its step " + firstUnreplayedStep.getName() + " is called on a mock of "
+                        + firstUnreplayedStep.getDeclaringClass().getName()
                         + ", which does not replay its record; serve a real object, since a replay executes no step";
     }
 
@@ -161,7 +163,7 @@ public final class MockedSteps implements TestSupport.Mocks {
     @Override
     public void undo(Undo undo) throws Throwable {
         Object mock = Objects.requireNonNull(undo.self());
-        Call call = nextCall(undo.method());
+        Call call = countCall(undo.method());
         if (earlierOutcome(mock, call) != null) {
             return;
         }
@@ -181,7 +183,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         outcomes(mock).put(call, Stubbed.of(new Outcome(null, null), undo.method()));
     }
 
-    private Call nextCall(Method method) {
+    private Call countCall(Method method) {
         return new Call(
                 execution.run.id(),
                 execution.continuation.earlierRecords(),
@@ -200,7 +202,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         return isRetriedFailure ? null : outcome;
     }
 
-    private static Outcome attempt(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+    private static Outcome callStub(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
         try {
             return new Outcome(MockitoAccess.call(mock, method, arguments), null);
         } catch (Exception failure) {

@@ -88,7 +88,7 @@ public final class FailureParts {
     /**
      * Returns whether an object may be copied field by field. It must be plain data, without state in a JDK superclass.
      * Also, {@code declared}, the types of the fields that lead from the exception to it, must include its class, a
-     * supertype, or a class of its package.
+     * supertype, or a class of its package. That limits the classes that stored data can instantiate.
      */
     static boolean isAllowed(Class<?> type, Set<Class<?>> declared) {
         Class<?> jdkSuperclass = type;
@@ -98,11 +98,11 @@ public final class FailureParts {
         boolean inheritsNoState = Stream.<Class<?>>iterate(jdkSuperclass, Objects::nonNull, Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredFields()))
                 .allMatch(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0);
-        boolean isPlainClassOutsideJdk = jdkSuperclass != type
-                && jdkSuperclass != Record.class
-                && (jdkSuperclass == Object.class
-                        || (Modifier.isAbstract(jdkSuperclass.getModifiers()) && inheritsNoState))
-                && !type.isAnonymousClass();
+        boolean isOutsideJdk = jdkSuperclass != type;
+        boolean isRecord = jdkSuperclass == Record.class; // Reflection cannot set the fields of a record.
+        boolean hasEmptyJdkBase =
+                jdkSuperclass == Object.class || (Modifier.isAbstract(jdkSuperclass.getModifiers()) && inheritsNoState);
+        boolean isPlainClassOutsideJdk = isOutsideJdk && !isRecord && hasEmptyJdkBase && !type.isAnonymousClass();
         return isPlainClassOutsideJdk
                 && !isResourceOrDurable(type)
                 && !LibraryTypes.invokesAnyMethod(type) // Stored data must not be able to run arbitrary code.
@@ -111,6 +111,7 @@ public final class FailureParts {
                                 || each.getPackageName().equals(type.getPackageName()));
     }
 
+    /** Returns whether an object owns a resource, threads or stored state, which a copy of its fields would lack. */
     private static boolean isResourceOrDurable(Class<?> type) {
         return AutoCloseable.class.isAssignableFrom(type)
                 || Executor.class.isAssignableFrom(type)

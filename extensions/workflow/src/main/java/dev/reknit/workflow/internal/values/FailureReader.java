@@ -28,13 +28,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Restores an exception from the tree of a {@link FailureWriter}. Classes and fields are matched by name or by
- * {@link FormerNames}. No constructor runs. A node is a plain value, or an array that begins with its kind. {@code
- * declared} has the types of the fields that lead to a node, which limit the classes that it may have.
+ * {@link FormerNames}. No constructor runs. A node is a plain value, or an array that begins with its kind. The
+ * parameter {@code declaredTypes} collects the types of the fields on the path from the nearest exception to a node.
+ * They limit the classes that stored data can instantiate; see {@link FailureParts#isAllowed}.
  *
- * @param ofStep the encoding of the values of the step or workflow
+ * @param stepEncoding the encoding of the values of the step or workflow
  * @param owner the class of the step or workflow that has thrown the exception, if it is known
  */
-record FailureReader(Values ofStep, @Nullable Class<?> owner) {
+record FailureReader(Values stepEncoding, @Nullable Class<?> owner) {
     private static final ObjectInputFilter ONLY_TRACES =
             ObjectInputFilter.Config.createFilter("maxarray=262144;maxdepth=3;java.lang.StackTraceElement;!*");
 
@@ -45,16 +46,20 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
      * @throws RuntimeException if a class has changed incompatibly
      */
     Throwable read(Object tree) throws ReflectiveOperationException, IOException {
-        return (Throwable) Objects.requireNonNull(readNode(tree, ofStep, Set.of()));
+        return (Throwable) Objects.requireNonNull(readNode(tree, stepEncoding, Set.of()));
     }
 
-    private @Nullable Object readNode(@Nullable Object tree, Values values, Set<Class<?>> declared)
+    private @Nullable Object readNode(@Nullable Object tree, Values values, Set<Class<?>> declaredTypes)
             throws ReflectiveOperationException, IOException {
         if (!(tree instanceof Object[] node)) {
             return tree;
         }
-        // After its kind, an exception has its class, own fields and inherited fields; an object its class and fields;
-        // an array its class and elements; an address its host name and bytes; and a container its elements.
+        // The layouts, besides [kind, one value]:
+        //   [EXCEPTION, class, own fields, inherited fields]
+        //   [ADDRESS, host name, bytes]
+        //   [OBJECT, class, fields]
+        //   [ARRAY, class, elements...]
+        //   [kind of container, elements...]
         return switch ((String) node[0]) {
             case FailureParts.EXCEPTION -> readException((String) node[1], (Map<?, ?>) node[2], (Map<?, ?>) node[3]);
             case FailureParts.VALUE -> values.decode((byte[]) node[1], 0);
@@ -64,20 +69,20 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
             case FailureParts.ADDRESS ->
                 InetAddress.getByAddress(node[1].equals("") ? null : (String) node[1], (byte[]) node[2]);
             case FailureParts.OBJECT -> {
-                Class<?> type = loadOrFindRenamed(RecordedHandles.className((String) node[1]), declared::stream);
-                if (!FailureParts.isAllowed(type, declared)) {
+                Class<?> type = loadOrFindRenamed(RecordedHandles.className((String) node[1]), declaredTypes::stream);
+                if (!FailureParts.isAllowed(type, declaredTypes)) {
                     throw new IllegalArgumentException("No field of the exception is declared as " + type.getName());
                 }
                 Object instance =
                         Instances.allocator(type, Object.class.getConstructor()).newInstance();
-                yield fill(instance, (Map<?, ?>) node[2], values, declared);
+                yield fill(instance, (Map<?, ?>) node[2], values, declaredTypes);
             }
             case FailureParts.ARRAY -> {
                 Class<?> type = loadOrFindRenamed((String) node[1], Stream::empty);
-                yield readElements(node, /* from= */ 2, values, declared)
+                yield readElements(node, /* from= */ 2, values, declaredTypes)
                         .toArray((Object[]) Array.newInstance(type.getComponentType(), 0));
             }
-            default -> container((String) node[0], readElements(node, /* from= */ 1, values, declared));
+            default -> container((String) node[0], readElements(node, /* from= */ 1, values, declaredTypes));
         };
     }
 
@@ -87,11 +92,12 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         Object[] trace = (Object[]) inherited.get(JdkFields.TRACE);
         Class<? extends Throwable> type =
                 loadOrFindRenamed(name, () -> namedByCallers(trace)).asSubclass(Throwable.class);
-        Values values = ofStep.within(type); // Also allows the types that the fields of the exception declare.
+        Values values = stepEncoding.within(type); // Also allows the types that the fields of the exception declare.
         Map<String, @Nullable Object> restored = new HashMap<>();
         for (Map.Entry<?, ?> each : inherited.entrySet()) {
             restored.put((String) each.getKey(), readNode(each.getValue(), values, Set.of()));
         }
+        // A suppressed exception that the writer has left out is null, which Throwable rejects.
         if (restored.get(JdkFields.SUPPRESSED) instanceof List<?> suppressed) {
             restored.put(
                     JdkFields.SUPPRESSED,
@@ -101,7 +107,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
     }
 
     /** Sets the fields of an instance from their nodes, by current or former name. Skips those without a value. */
-    private <T> T fill(T instance, Map<?, ?> nodes, Values values, Set<Class<?>> declared)
+    private <T> T fill(T instance, Map<?, ?> nodes, Values values, Set<Class<?>> declaredTypes)
             throws ReflectiveOperationException, IOException {
         for (Map.Entry<String, Field> each :
                 FailureParts.fields(instance.getClass()).entrySet()) {
@@ -111,7 +117,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                     .findFirst()
                     .map(nodes::get)
                     .orElse(null);
-            Object value = readNode(node, values, FailureParts.declaredWith(declared, field));
+            Object value = readNode(node, values, FailureParts.declaredWith(declaredTypes, field));
             if (value != null) {
                 field.set(instance, widened(value, field.getType()));
             }
@@ -131,11 +137,11 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         return Array.get(cell, 0);
     }
 
-    private List<@Nullable Object> readElements(Object[] node, int from, Values values, Set<Class<?>> declared)
+    private List<@Nullable Object> readElements(Object[] node, int from, Values values, Set<Class<?>> declaredTypes)
             throws ReflectiveOperationException, IOException {
         List<@Nullable Object> elements = new ArrayList<>();
         for (int i = from; i < node.length; i++) {
-            elements.add(readNode(node[i], values, declared));
+            elements.add(readNode(node[i], values, declaredTypes));
         }
         return elements;
     }
@@ -218,7 +224,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
 
     private Optional<Class<?>> load(String name) {
         try {
-            return Optional.of(Class.forName(name, false, ofStep.loader));
+            return Optional.of(Class.forName(name, false, stepEncoding.loader));
         } catch (ClassNotFoundException | LinkageError missing) {
             return Optional.empty();
         }

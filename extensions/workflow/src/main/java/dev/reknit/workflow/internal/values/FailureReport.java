@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param trace the stack trace with its causes; empty if it was not recorded
  */
 public record FailureReport(String type, @Nullable String message, String trace) {
-    // Indexes in the array. 0 and 1 have the class and message; only LegacyFailures reads 2 and 3.
+    // Indexes in the array. Only LegacyFailures reads 2 and 3. Earlier releases wrote shorter arrays.
+    private static final int TYPE = 0;
+    private static final int MESSAGE = 1;
     private static final int TRACE = 4;
     private static final int SERIALIZED = 5;
     private static final int TREE = 6;
@@ -56,8 +58,8 @@ public record FailureReport(String type, @Nullable String message, String trace)
         }
         Object[] parts = Values.PLAIN.decodeArray(record.payload(), from);
         return new FailureReport(
-                (String) parts[0],
-                (String) parts[1],
+                (String) parts[TYPE],
+                (String) parts[MESSAGE],
                 parts.length > TRACE ? new String(inflate(parts[TRACE]), StandardCharsets.UTF_8) : "");
     }
 
@@ -88,6 +90,7 @@ public record FailureReport(String type, @Nullable String message, String trace)
         StringBuilder trace = new StringBuilder();
         int frames = 0;
         for (String line : full.toString().lines().toList()) {
+            // Counts consecutive frames. The first one beyond the limit becomes an ellipsis, and the rest is dropped.
             frames = line.stripLeading().startsWith("at ") ? frames + 1 : 0;
             if (frames <= MAX_FRAMES + 1) {
                 trace.append(frames > MAX_FRAMES ? "\t..." : cut(Credentials.mask(line), MAX_LINE))
@@ -136,7 +139,10 @@ public record FailureReport(String type, @Nullable String message, String trace)
         return parts.length > TREE ? inflate(parts[TREE]) : null;
     }
 
-    /** Returns the serialized exception in a payload of release 965233e2; null in one of release a733de17. */
+    /**
+     * Returns the exception in Java serialization, as an earlier release (commit 965233e2) stored it; null if the
+     * payload is older still.
+     */
     static byte @Nullable [] serialized(Object[] parts) {
         return parts.length > SERIALIZED ? inflate(parts[SERIALIZED]) : null;
     }

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an exception into a tree of JDK values. The value of a field is encoded like the result of a step if that is
- * possible. Otherwise it is taken apart, and each part that cannot be recorded becomes null. {@code declared} has the
- * types of the fields that lead to a value, which decide whether it may be taken apart.
+ * possible. Otherwise it is taken apart, and each part that cannot be recorded becomes null. The parameter
+ * {@code declaredTypes} collects the types of the fields on the path from the exception to a value.
+ * {@link FailureParts#isAllowed} lets only these types, their subtypes and their packages be taken apart.
  *
  * <p>A node is a string, a boxed primitive, or an array that begins with its kind. An exception becomes
  * {@code ["exception", class name, its own fields, the fields of the JDK's classes]}, where both maps lead to further
@@ -60,14 +61,14 @@ final class FailureWriter {
 
     private final Set<String> omitted = new LinkedHashSet<>();
     // The encoding and the message of the exception that is being written. A nested one replaces both temporarily.
-    private Values values;
-    private String message = "";
+    private Values currentEncoding;
+    private String currentMessage = "";
     private int bytesLeft = MAX_BYTES;
     private int traceBytesLeft = MAX_TRACE_BYTES;
 
     FailureWriter(Values stepEncoding) {
         this.stepEncoding = stepEncoding;
-        values = stepEncoding;
+        currentEncoding = stepEncoding;
     }
 
     /** Returns the tree of an exception that a step or workflow has thrown. */
@@ -81,32 +82,36 @@ final class FailureWriter {
     }
 
     /** Returns the node for a value that a variable of the given type holds; null if the value is left out. */
-    private @Nullable Object node(@Nullable Object value, Class<?> variableType, Set<Class<?>> declared) {
+    private @Nullable Object node(@Nullable Object value, Class<?> variableType, Set<Class<?>> declaredTypes) {
         if (value == null || value instanceof Boolean || value instanceof Character || variableType.isPrimitive()) {
             return value;
         }
         if (value instanceof String text) {
-            return reserveBytes(text.getBytes(StandardCharsets.UTF_8).length) ? text : null;
+            return tryReserve(text.getBytes(StandardCharsets.UTF_8).length) ? text : null;
         }
         if (value instanceof StackTraceElement[] trace) {
             return traceNode(trace);
         }
-        // Leave out a value that is too deep, over the budget, an HTTP request (which may hold secrets), or a cycle.
-        if (ancestors.size() == MAX_DEPTH
-                || !reserveBytes(0)
-                || Credentials.isRequest(value.getClass())
-                || !ancestors.add(value)) {
+        if (ancestors.size() == MAX_DEPTH) {
+            return null;
+        }
+        boolean fits = tryReserve(0); // The node itself; its data is reserved later.
+        if (!fits || Credentials.isRequest(value.getClass())) { // An HTTP request may hold secrets.
+            return null;
+        }
+        boolean isCycle = !ancestors.add(value);
+        if (isCycle) {
             return null;
         }
         try {
-            return objectNode(value, variableType, declared);
+            return objectNode(value, variableType, declaredTypes);
         } finally {
             ancestors.remove(value);
         }
     }
 
     /** Chooses the kind of node for an object that is among the {@link #ancestors}; null if it is left out. */
-    private @Nullable Object objectNode(Object value, Class<?> variableType, Set<Class<?>> declared) {
+    private @Nullable Object objectNode(Object value, Class<?> variableType, Set<Class<?>> declaredTypes) {
         if (value instanceof Throwable failure) {
             return exceptionNode(failure);
         }
@@ -115,7 +120,7 @@ final class FailureWriter {
         }
         if (value instanceof URL url) {
             String text = url.toString();
-            return reserveBytes(text.length()) ? new Object[] {FailureParts.URL, text} : null;
+            return tryReserve(text.length()) ? new Object[] {FailureParts.URL, text} : null;
         }
         if (value instanceof InetAddress address) {
             String text = address.toString(); // Unlike getHostName, this makes no lookup.
@@ -123,13 +128,13 @@ final class FailureWriter {
         }
         byte[] bytes = tryEncode(value);
         if (bytes != null) {
-            return reserveBytes(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
+            return tryReserve(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
         }
-        return takeApart(value, variableType, declared);
+        return takeApart(value, variableType, declaredTypes);
     }
 
     /** Takes a node with that much data from the budget. Returns false, and takes nothing, if it does not fit. */
-    private boolean reserveBytes(int bytes) {
+    private boolean tryReserve(int bytes) {
         boolean fits = bytes + NODE_BYTES <= bytesLeft;
         if (fits) {
             bytesLeft -= bytes + NODE_BYTES;
@@ -142,10 +147,10 @@ final class FailureWriter {
         while (!isLoadableByName(type)) {
             type = Objects.requireNonNull(type.getSuperclass()); // No handler can name the class.
         }
-        Values outerValues = values;
-        String outerMessage = message;
-        values = stepEncoding.within(type);
-        message = Objects.toString(FailureReport.rawMessage(failure), "");
+        Values outerEncoding = currentEncoding;
+        String outerMessage = currentMessage;
+        currentEncoding = stepEncoding.within(type);
+        currentMessage = Objects.toString(FailureReport.rawMessage(failure), "");
         Map<String, @Nullable Object> inherited = JdkFields.of(failure);
         // The JVM derives the message of a NullPointerException from the failed instruction.
         Object ownMessage =
@@ -158,8 +163,8 @@ final class FailureWriter {
         Map<String, @Nullable Object> fields = fieldNodes(failure, type, Set.of());
         inherited.replaceAll((name, value) -> node(value, Object.class, Set.of()));
         inherited.put(JdkFields.MESSAGE, text);
-        values = outerValues;
-        message = outerMessage;
+        currentEncoding = outerEncoding;
+        currentMessage = outerMessage;
         return new Object[] {FailureParts.EXCEPTION, type.getName(), fields, inherited};
     }
 
@@ -187,8 +192,8 @@ final class FailureWriter {
     /** Returns the value in the encoding of durable state; null if it cannot be written or read in that encoding. */
     private byte @Nullable [] tryEncode(Object value) {
         try {
-            byte[] bytes = values.encode(value, this::requireEncodable);
-            values.decode(bytes, 0); // Throws if the value cannot be read back.
+            byte[] bytes = currentEncoding.encode(value, this::requireEncodable);
+            currentEncoding.decode(bytes, 0); // Throws if the value cannot be read back.
             return bytes;
         } catch (RuntimeException | LinkageError unsupported) {
             return null;
@@ -209,7 +214,8 @@ final class FailureWriter {
         }
         for (Field each : FailureParts.fields(object.getClass()).values()) {
             Object value = Modifier.isTransient(each.getModifiers()) ? Instances.get(each, object) : null;
-            if (value != null && (!(object instanceof Serializable) || isInMessage(value))) {
+            boolean wouldBeSaved = !(object instanceof Serializable);
+            if (value != null && (wouldBeSaved || isInMessage(value))) {
                 throw new IllegalArgumentException("a transient field");
             }
         }
@@ -224,11 +230,11 @@ final class FailureWriter {
     }
 
     private boolean isInMessage(@Nullable Object value) {
-        return value instanceof String text && !text.isEmpty() && message.contains(text);
+        return value instanceof String text && !text.isEmpty() && currentMessage.contains(text);
     }
 
     /** Returns a node with the elements or fields of a value that cannot be encoded whole; null if it is left out. */
-    private @Nullable Object takeApart(Object value, Class<?> variableType, Set<Class<?>> declared) {
+    private @Nullable Object takeApart(Object value, Class<?> variableType, Set<Class<?>> declaredTypes) {
         Class<?> type = value.getClass();
         try {
             if (value instanceof Object[] array) {
@@ -236,14 +242,16 @@ final class FailureWriter {
                     return null;
                 }
                 List<String> head = List.of(FailureParts.ARRAY, type.getName());
-                return containerNode(head, Stream.of(array), type.getComponentType(), declared);
+                return containerNode(head, Stream.of(array), type.getComponentType(), declaredTypes);
             }
-            if (FailureParts.isAllowed(type, declared) && isLoadableByName(type)) {
+            if (FailureParts.isAllowed(type, declaredTypes) && isLoadableByName(type)) {
                 return new Object[] {
-                    FailureParts.OBJECT, RecordedHandles.storedName(type.getName()), fieldNodes(value, type, declared)
+                    FailureParts.OBJECT,
+                    RecordedHandles.storedName(type.getName()),
+                    fieldNodes(value, type, declaredTypes)
                 };
             }
-            return collectionNode(value, variableType, declared);
+            return collectionNode(value, variableType, declaredTypes);
         } catch (RuntimeException | LinkageError unreadable) {
             return null; // A lazy collection, or a class with a field of a missing type.
         }
@@ -253,10 +261,10 @@ final class FailureWriter {
      * Returns the node of a map or collection, which is restored as a standard one. Returns null if the variable cannot
      * hold that, or the value is neither.
      */
-    private @Nullable Object collectionNode(Object value, Class<?> variableType, Set<Class<?>> declared) {
+    private @Nullable Object collectionNode(Object value, Class<?> variableType, Set<Class<?>> declaredTypes) {
         if (value instanceof Map<?, ?> map && variableType.isAssignableFrom(LinkedHashMap.class)) {
             Stream<?> entries = map.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
-            return containerNode(List.of("map"), entries, Object.class, declared);
+            return containerNode(List.of("map"), entries, Object.class, declaredTypes);
         }
         if (!(value instanceof Collection<?> all)) {
             return null;
@@ -265,7 +273,7 @@ final class FailureWriter {
         Object standard =
                 Objects.requireNonNull(FailureParts.CONTAINERS.get(kind)).get();
         return variableType.isInstance(standard)
-                ? containerNode(List.of(kind), all.stream(), Object.class, declared)
+                ? containerNode(List.of(kind), all.stream(), Object.class, declaredTypes)
                 : null;
     }
 
@@ -278,13 +286,13 @@ final class FailureWriter {
 
     /** Returns an array with the given head, and then the node of each element; null if it exceeds the budget. */
     private @Nullable Object containerNode(
-            List<String> head, Stream<?> elements, Class<?> variableType, Set<Class<?>> declared) {
+            List<String> head, Stream<?> elements, Class<?> variableType, Set<Class<?>> declaredTypes) {
         List<?> all = elements.limit(MAX_BYTES).toList(); // This many elements exceed the budget anyway.
-        if (!reserveBytes(all.size() * Long.BYTES)) {
+        if (!tryReserve(all.size() * Long.BYTES)) {
             return null;
         }
         List<@Nullable Object> node = new ArrayList<>(head);
-        all.forEach(each -> node.add(node(each, variableType, declared)));
+        all.forEach(each -> node.add(node(each, variableType, declaredTypes)));
         return node.toArray();
     }
 
@@ -292,14 +300,15 @@ final class FailureWriter {
      * Returns the nodes of an object's fields. A transient field may hold a secret, so it is recorded only if it is a
      * string that appears in the message, which is recorded anyway.
      */
-    private Map<String, @Nullable Object> fieldNodes(Object owner, Class<?> type, Set<Class<?>> declared) {
+    private Map<String, @Nullable Object> fieldNodes(Object owner, Class<?> type, Set<Class<?>> declaredTypes) {
         Map<String, @Nullable Object> nodes = new LinkedHashMap<>();
         FailureParts.fields(type).forEach((name, field) -> {
             Object value = Instances.get(field, owner);
             boolean isTransient =
                     Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class);
-            if (isTransient ? isInMessage(value) : !Credentials.isOfRequest(field)) {
-                nodes.put(name, node(value, field.getType(), FailureParts.declaredWith(declared, field)));
+            boolean isRecorded = isTransient ? isInMessage(value) : !Credentials.isOfRequest(field);
+            if (isRecorded) {
+                nodes.put(name, node(value, field.getType(), FailureParts.declaredWith(declaredTypes, field)));
             }
             if (value != null && nodes.get(name) == null) {
                 omitted.add(field.getDeclaringClass().getSimpleName() + "." + field.getName());

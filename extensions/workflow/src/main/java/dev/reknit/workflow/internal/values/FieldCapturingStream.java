@@ -17,20 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes one exception, and then parses the bytes for the values of its fields, for {@link JdkFields}. Reflection
- * cannot read the private fields of the JDK's classes. The caller calls {@link #next} for each field of a class, and
- * then {@link #endLevel}, from {@link Throwable} downwards.
+ * cannot read the private fields of the JDK's classes. The constructor writes the exception and parses up to its first
+ * field. The caller then calls {@link #next} for each field of a class, and then {@link #endLevel}, from
+ * {@link Throwable} downwards.
  *
  * <p>Each object in a field is added to a list, and the stream gets only its index as a string, such as "2". So that
  * object need not be serializable. The grammar is that of the Java Object Serialization Specification, section 6.4.
  */
 final class FieldCapturingStream extends ObjectOutputStream {
     /** The exception, and the objects that the stream has only as indexes into this list. */
-    private final List<Object> references = new ArrayList<>();
+    private final List<Object> fieldObjects = new ArrayList<>();
 
+    /** The classes whose descriptors the bytes omit, in the order in which the parser meets them. */
     private final Deque<Class<?>> pendingDescriptors = new ArrayDeque<>();
 
     /** The parsed descriptors, strings and objects in order. The stream refers back to one by its index, the handle. */
-    private final List<Object> handles = new ArrayList<>();
+    private final List<Object> byHandle = new ArrayList<>();
 
     private final Throwable failure;
     private final DataInputStream in;
@@ -49,14 +51,14 @@ final class FieldCapturingStream extends ObjectOutputStream {
         in.skipNBytes(4); // magic, version
         expect(TC_OBJECT);
         readReference(); // the descriptors of the exception's class and its superclasses
-        handles.add(failure);
+        byHandle.add(failure);
     }
 
     /** Keeps the first object, which is the exception, and replaces each further one by its index. */
     @Override
     protected Object replaceObject(Object value) {
-        references.add(value);
-        return references.size() == 1 ? failure : Integer.toString(references.size() - 1);
+        fieldObjects.add(value);
+        return fieldObjects.size() == 1 ? failure : Integer.toString(fieldObjects.size() - 1);
     }
 
     /** Queues the class instead of writing its descriptor, so that {@link #readReference} need not parse one. */
@@ -88,15 +90,15 @@ final class FieldCapturingStream extends ObjectOutputStream {
             return null;
         }
         if (tag == TC_REFERENCE) {
-            return handles.get(in.readInt() - baseWireHandle);
+            return byHandle.get(in.readInt() - baseWireHandle);
         }
         Object value = switch (tag) {
-            case TC_STRING -> references.get(Integer.parseInt(in.readUTF()));
+            case TC_STRING -> fieldObjects.get(Integer.parseInt(in.readUTF()));
             case TC_CLASS -> Objects.requireNonNull(readReference());
             case TC_CLASSDESC -> pendingDescriptors.remove();
             default -> throw new StreamCorruptedException("tag " + tag);
         };
-        handles.add(value);
+        byHandle.add(value);
         if (tag == TC_CLASSDESC) {
             expect(TC_ENDBLOCKDATA);
             readReference(); // the superclass

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * writes its serialized form by hand, and an instance deserializes that. The form has three parts:
  *
  * <ol>
- *   <li>The descriptors of the exception's class and of its <em>levels</em>, the JDK's classes in its hierarchy.
+ *   <li>The descriptors of the exception's class and of its <em>levels</em>, the JDK's classes in its hierarchy. As in
+ *       any serialized form, the descriptors go from the subclass up to {@code Throwable}, and the values come down
+ *       again.
  *   <li>The values of the levels' fields. An object appears only as a string with its index in a list, such as "2",
  *       which {@link #resolveObject} turns back into the object.
  *   <li>The {@link #END} descriptor, at which {@link #resolveClass} captures the exception.
@@ -49,16 +51,18 @@ final class FieldInjectingStream extends ObjectInputStream {
         this.type = type;
         this.references = references;
         enableResolveObject(true);
-        setObjectInputFilter(any -> ObjectInputFilter.Status.ALLOWED); // The stream has no stored bytes.
+        setObjectInputFilter(any -> ObjectInputFilter.Status.ALLOWED); // Only build supplies the bytes.
     }
 
     @Override
     protected Class<?> resolveClass(ObjectStreamClass level) throws IOException, ClassNotFoundException {
         if (level.getName().equals(END)) {
+            // The descriptor's annotation follows, which is a reference to the unfinished exception.
             exception = (Throwable) readObject();
             // If a subclass has its own readObject, the JDK's fields are already assigned, so abort before that method
-            // runs. Otherwise they are assigned only at the end, and the deserialization must continue.
-            if (readsItself(type)) {
+            // runs; the caller then finds the field "exception" set. Otherwise they are assigned only at the end, and
+            // the deserialization must continue.
+            if (hasOwnReadObject(type)) {
                 throw new IOException("the fields of the JDK's classes are complete");
             }
         }
@@ -71,7 +75,7 @@ final class FieldInjectingStream extends ObjectInputStream {
     }
 
     /** Returns whether a class outside of the JDK would take part in the deserialization of an exception. */
-    private static boolean readsItself(Class<?> type) {
+    private static boolean hasOwnReadObject(Class<?> type) {
         return Stream.<Class<?>>iterate(type, each -> !JdkFields.isPlatform(each), Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredMethods()))
                 .filter(each -> Modifier.isPrivate(each.getModifiers()) && !Modifier.isStatic(each.getModifiers()))
@@ -120,7 +124,7 @@ final class FieldInjectingStream extends ObjectInputStream {
         if (!JdkFields.isPlatform(type)) {
             handles += writeDescriptor(ObjectStreamClass.lookup(type), List.of(), /* hasEnd= */ false, out);
         }
-        int lowest = levels.size() - 1;
+        int lowest = levels.size() - 1; // The list begins with Throwable.
         for (int i = lowest; i >= 0; i--) {
             ObjectStreamClass level = levels.get(i);
             handles += writeDescriptor(level, List.of(level.getFields()), /* hasEnd= */ i == lowest, out);

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * recorded order. A table that is rebuilt would have the order of its process: the hash codes of enum constants differ
  * between processes, and {@code Set.of} and {@code Map.of} begin their iteration at a random place.
  *
- * <p>Concurrent, synchronized and identity tables are <em>unlinked</em>: they have no linked subclass. Such a table
- * keeps its class if its order is the same in every process, or if a declared type may need that class.
+ * <p>Concurrent, synchronized and identity tables are <em>unlinked</em>: unlike {@code HashMap} and {@code HashSet},
+ * they have no linked subclass. Such a table keeps its class if its order is the same in every process, or if a
+ * declared type may need that class.
  */
 final class TableOrder implements UnaryOperator<Object> {
     private static final Pattern UNLINKED_TYPES =
@@ -45,7 +46,7 @@ final class TableOrder implements UnaryOperator<Object> {
     // What the value has contained so far: a table of several keys, a Java record, and a table whose order is lost.
     private boolean hasTable;
     private boolean hasRecord;
-    private @Nullable Object unordered;
+    private boolean hasUnorderedTable;
 
     /** Takes whether the value's declared type names an unlinked table, so that such tables must keep their class. */
     TableOrder(boolean keepsUnlinked) {
@@ -74,23 +75,27 @@ final class TableOrder implements UnaryOperator<Object> {
                     ? Collections.unmodifiableMap(new LinkedHashMap<>(map))
                     : Collections.unmodifiableSet(new LinkedHashSet<>(keys));
         }
-        boolean hasLinkedSubclass = object instanceof HashMap<?, ?> || object instanceof HashSet<?>;
-        if (isLinked(object) || (!hasLinkedSubclass && !dependsOnProcess(object, keys))) {
+        if (isLinked(object)) {
+            return object;
+        }
+        boolean isUnlinked = !(object instanceof HashMap<?, ?> || object instanceof HashSet<?>);
+        if (isUnlinked && !dependsOnProcess(object, keys)) {
             return object;
         }
         Object linked = object instanceof Map<?, ?> map ? new LinkedHashMap<>(map) : new LinkedHashSet<>(keys);
-        // The sizes differ if an identity map has keys that are equal.
-        if (hasLinkedSubclass
-                || (!keepsUnlinked && Objects.requireNonNull(keysOf(linked)).size() == keys.size())) {
-            return linked;
+        // The copy is smaller if an identity map has keys that are equal.
+        boolean mustKeepClass = isUnlinked
+                && (keepsUnlinked || Objects.requireNonNull(keysOf(linked)).size() != keys.size());
+        if (mustKeepClass) {
+            hasUnorderedTable = true;
+            return object;
         }
-        unordered = object;
-        return object;
+        return linked;
     }
 
     /** Returns whether a decoded copy may lose an order: a table stayed unlinked, or a Java record may copy one. */
-    boolean isDoubtful() {
-        return unordered != null || (hasTable && hasRecord);
+    boolean mayBeLost() {
+        return hasUnorderedTable || (hasTable && hasRecord);
     }
 
     /** Returns whether an object of a copy is a table whose order differs between processes. */
@@ -101,7 +106,7 @@ final class TableOrder implements UnaryOperator<Object> {
 
     /** Returns the keys of a hash table of the JDK, or of its tracked subclass; null for any other object. */
     private static @Nullable Collection<?> keysOf(Object object) {
-        if (object instanceof Saveable) {
+        if (object instanceof Saveable) { // A woven subclass, whose own fields a linked copy would lose.
             return null;
         }
         if (object instanceof Map<?, ?> map) {
@@ -129,6 +134,7 @@ final class TableOrder implements UnaryOperator<Object> {
         return table.getClass().getEnclosingClass() == Set.of().getClass().getEnclosingClass();
     }
 
+    /** Returns whether the order may differ between processes. The listed types of key have fixed hash codes. */
     private static boolean dependsOnProcess(Object table, Collection<?> keys) {
         return isJdkImmutable(table)
                 || table instanceof IdentityHashMap<?, ?>

@@ -39,7 +39,7 @@ public final class Values {
     private static final CallShape VALUE =
             CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
 
-    /** Whether this thread's decoding keeps the order. The package {@code execution} sets this condition once. */
+    /** Whether the current thread executes a body whose decoding keeps the order. {@code StepOrder} sets it once. */
     private static volatile BooleanSupplier threadKeepsOrder = () -> false;
 
     public final @Nullable ClassLoader loader;
@@ -49,7 +49,7 @@ public final class Values {
     private final boolean declaresUnlinked;
 
     private final Map<Class<?>, Values> ofExceptions = new ConcurrentHashMap<>();
-    private volatile boolean reportedOrder;
+    private volatile boolean hasWarnedOfOrder;
 
     /** Encodes only the JDK's types, so it needs no class of the application. */
     public static final Values PLAIN = new Values(null, Stream.empty());
@@ -95,8 +95,8 @@ public final class Values {
         }
         TableOrder order = new TableOrder(declaresUnlinked);
         byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
-        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0, /* keepsOrder= */ true)) {
-            reportedOrder = true;
+        if (order.mayBeLost() && !hasWarnedOfOrder && hasUnorderedTable(bytes, 0, /* keepsOrder= */ true)) {
+            hasWarnedOfOrder = true;
             String names = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
             Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(names));
         }
@@ -127,12 +127,12 @@ public final class Values {
         classes.allow(types);
         CallEncoding encoding = new CallEncoding(classes);
         encoding.begin().putReference(value);
-        int length = encoding.end((object, number) -> false, substitute);
+        int length = encoding.end(/* known= */ (object, number) -> false, substitute);
         if (length > MAX_BYTES) {
             throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES
                     + "; store it elsewhere, and use its key");
         }
-        byte[] described = classes.describe(0);
+        byte[] described = classes.describe(/* from= */ 0);
         return ByteBuffer.allocate(Integer.BYTES + described.length + length)
                 .putInt(described.length)
                 .put(described)
@@ -148,12 +148,19 @@ public final class Values {
         if (from == bytes.length) {
             return null;
         }
-        int values = from + Integer.BYTES + ByteBuffer.wrap(bytes).getInt(from);
+        int valueOffset = from + Integer.BYTES + ByteBuffer.wrap(bytes).getInt(from);
         CallDecoding decoding = new CallDecoding(types);
-        decoding.classes(Arrays.copyOfRange(bytes, from + Integer.BYTES, values));
+        decoding.classes(Arrays.copyOfRange(bytes, from + Integer.BYTES, valueOffset));
+        // Woven constructors of Java records read this setting of the thread.
         boolean before = WorkflowHooks.keepOrder(keepsOrder);
         try {
-            return decoding.arguments(bytes, values, bytes.length, VALUE, VALUE, Map.of())[0];
+            return decoding.arguments(
+                            bytes,
+                            valueOffset,
+                            bytes.length,
+                            /* stored= */ VALUE,
+                            /* today= */ VALUE,
+                            /* existing= */ Map.of())[0];
         } finally {
             WorkflowHooks.keepOrder(before);
         }
