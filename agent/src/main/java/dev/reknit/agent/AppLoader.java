@@ -45,7 +45,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     // Computed on first use.
     private volatile @Nullable Boolean seesRuntime;
     private volatile @Nullable Weaver weaver;
-    private volatile @Nullable Set<String> bundles;
+    private volatile @Nullable Set<String> annotationLocations;
 
     private final ClassScan scan = new ClassScan(this);
 
@@ -91,13 +91,13 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return index;
     }
 
-    /** Returns whether recovery may instantiate a class, although the allowlist {@code known} does not contain it. */
-    boolean mayBeMade(String name, Set<String> known) {
-        return tracking.mayBeMade(name, known);
+    /** Returns whether recovery may instantiate a class that is missing from a durable class's allowlist. */
+    boolean mayBeMade(String name, Set<String> allowlist) {
+        return tracking.mayBeMade(name, allowlist);
     }
 
     /** Records that a class is loaded without being woven. */
-    void letPass(String name) {
+    void leaveUntracked(String name) {
         tracking.letPass(name);
     }
 
@@ -157,6 +157,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return !location.isEmpty() && location.equals(Origin.in(from, subclass).location());
     }
 
+    /** Returns the Java version that the woven classes will run on, which is that of this JVM. */
     @Override
     public int java() {
         return Runtime.version().feature();
@@ -192,7 +193,10 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return from == null ? List.of() : ClassIndex.resources(from, path);
     }
 
-    /** Returns the jar or folder of a class, unless the agent's options exclude the class or declare it as state. */
+    /**
+     * Returns the jar or folder of a class. The agent's options take precedence: an excluded class is out of reach, and
+     * one that {@code state} selects is the application's own. A jar with Reknit's annotations bundles libraries.
+     */
     @Override
     public Origin origin(String name) {
         ClassLoader from = loader.get();
@@ -206,17 +210,17 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         if (appLoaders.options().isState(name)) {
             return Origin.OWN;
         }
-        return found.isJar() && bundles(from).contains(found.location())
+        return found.isJar() && annotationLocations(from).contains(found.location())
                 ? new Origin(Origin.Kind.BUNDLE, found.location())
                 : found;
     }
 
     /**
-     * Returns whether the application keeps its libraries apart from the jar of a class. That is known if Reknit's
-     * annotations are elsewhere on the class path, and not only in the agent's jar.
+     * Returns whether the jar of a class is known not to bundle the application's libraries. Reknit's annotations serve
+     * as the sample library: they must be in a location other than the agent's jar, and not in the jar of the class.
      */
     boolean hasLibrariesApartFrom(String name, ClassLoader from) {
-        Set<String> others = new HashSet<>(bundles(from));
+        Set<String> others = new HashSet<>(annotationLocations(from));
         others.remove(Origin.in(from, AGENT).location());
         return !others.isEmpty() && !others.contains(Origin.in(from, name).location());
     }
@@ -224,8 +228,8 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     /**
      * Returns the locations that contain Reknit's annotations, as an application's jar does if it bundles libraries.
      */
-    private Set<String> bundles(ClassLoader from) {
-        Set<String> known = bundles;
+    private Set<String> annotationLocations(ClassLoader from) {
+        Set<String> known = annotationLocations;
         if (known == null) {
             known = new HashSet<>();
             try {
@@ -235,7 +239,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
             } catch (IOException failure) {
                 throw new UncheckedIOException("cannot find " + ANNOTATION, failure);
             }
-            bundles = known;
+            annotationLocations = known;
         }
         return known;
     }

@@ -18,11 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Reads the application's classes before one class loader defines them, so that a class of checkpointed state is woven
  * even if it loads before its <i>owner</i>, the class with the state or workflow annotation.
  *
- * <p>Reading all jars would slow down the start. So the scan reads folders, the classes that the option {@code state}
- * selects, and the jar of the main class unless that may bundle libraries. In other jars, it reads the parent package of
- * the main class: all of {@code com.acme} for {@code com.acme.shop.Main}. A state class that it misses is saved without
- * tracking, and is reported. The option {@code scan} replaces this choice. Thread-safe: threads that arrive during a
- * scan repeat it, because waiting while they hold the loader's lock could deadlock.
+ * <p>Reading all jars would slow down the start. So, unless the option {@code scan} names the folders, it reads:
+ *
+ * <ul>
+ *   <li>folders, and the classes that the option {@code state} selects;
+ *   <li>the whole jar of the main class, unless that may bundle libraries;
+ *   <li>in other jars, the parent package of the main class: all of {@code com.acme} for {@code com.acme.shop.Main}.
+ * </ul>
+ *
+ * <p>A state class that the scan misses is saved without tracking, and is reported. Thread-safe: threads that arrive
+ * during a scan repeat it, because waiting while they hold the loader's lock could deadlock.
  */
 final class ClassScan {
     private static final String SUFFIX = ".class";
@@ -31,9 +36,9 @@ final class ClassScan {
 
     private final AppLoader loader;
     /** The folders and jars that were read. */
-    private final Set<File> scanned = ConcurrentHashMap.newKeySet();
-    /** The locations from which classes were defined, as URLs. */
-    private final Set<String> seen = ConcurrentHashMap.newKeySet();
+    private final Set<File> scannedFiles = ConcurrentHashMap.newKeySet();
+    /** The URL paths that {@link #scanLocationOf} has handled, so that it need not convert them to files again. */
+    private final Set<String> handledLocations = ConcurrentHashMap.newKeySet();
 
     /** The prefix of the internal names of the application's classes; null until the main class has loaded. */
     private volatile @Nullable String applicationPackage;
@@ -59,34 +64,36 @@ final class ClassScan {
 
     /** Scans the class path when the first class with a {@code main} method loads. */
     private void scanClassPath(String mainClass, ClassLoader from, Options options) {
-        String root = applicationPackageOf(mainClass);
-        scan(classPath(), root, loader.hasLibrariesApartFrom(mainClass, from) ? mainClass : null, options);
-        applicationPackage = root;
+        String jarPackage = applicationPackageOf(mainClass);
+        List<File> classPath = classPath();
+        boolean isMainJarFreeOfLibraries = loader.hasLibrariesApartFrom(mainClass, from);
+        scan(classPath, jarPackage, isMainJarFreeOfLibraries ? mainClass : null, options);
+        applicationPackage = jarPackage;
     }
 
     /** Scans the location of a class once, if that is a folder or the class is in the application's package. */
     private void scanLocationOf(String name, @Nullable ProtectionDomain domain, Options options) {
         CodeSource source = domain == null ? null : domain.getCodeSource();
         URL location = source == null ? null : source.getLocation();
-        String root = applicationPackage;
+        String jarPackage = applicationPackage;
         if (location == null || !location.getProtocol().equals("file")) {
             return;
         }
         boolean isFolder = location.getPath().endsWith("/");
-        boolean isOfApplication = root != null && isIn(root, name);
-        if ((isFolder || isOfApplication) && !seen.contains(location.getPath())) {
+        boolean isOfApplication = jarPackage != null && isIn(jarPackage, name);
+        if ((isFolder || isOfApplication) && !handledLocations.contains(location.getPath())) {
             try {
-                scan(List.of(new File(location.toURI())), root, /* main= */ null, options);
+                scan(List.of(new File(location.toURI())), jarPackage, /* wholeJarMember= */ null, options);
             } catch (URISyntaxException | IllegalArgumentException notAFile) {
                 // The location is not scanned, so its classes are woven in the order in which they load.
             }
-            seen.add(location.getPath());
+            handledLocations.add(location.getPath());
         }
     }
 
     /** Scans the folders of the option {@code scan} once, when the first of their classes loads. */
     private void scanConfigured(String name, Options options) {
-        if (!scanned.isEmpty()) {
+        if (!scannedFiles.isEmpty()) {
             return;
         }
         List<File> folders = new ArrayList<>();
@@ -97,7 +104,7 @@ final class ClassScan {
         }
         if (hasClass) {
             foundOwner = true; // Rules may make a class checkpointed.
-            scan(folders, /* root= */ null, /* main= */ null, options);
+            scan(folders, /* jarPackage= */ null, /* wholeJarMember= */ null, options);
         }
     }
 
@@ -111,8 +118,8 @@ final class ClassScan {
         return parent.indexOf('/') == parent.lastIndexOf('/') ? own : parent;
     }
 
-    private static boolean isIn(String root, String name) {
-        return root.isEmpty() ? name.indexOf('/') < 0 : name.startsWith(root);
+    private static boolean isIn(String jarPackage, String name) {
+        return jarPackage.isEmpty() ? name.indexOf('/') < 0 : name.startsWith(jarPackage);
     }
 
     private static List<File> classPath() {
@@ -129,33 +136,36 @@ final class ClassScan {
     /**
      * Surveys the classes of some locations, unless none of them owns state.
      *
-     * @param root the package to read in jars; null to read only folders
-     * @param main a class whose jar is read whole; null for none
+     * @param jarPackage the package to read in jars; null to read only folders
+     * @param wholeJarMember a class whose jar is read whole; null for none
      */
-    private void scan(List<File> locations, @Nullable String root, @Nullable String main, Options options) {
+    private void scan(
+            List<File> locations, @Nullable String jarPackage, @Nullable String wholeJarMember, Options options) {
         List<Place> places = new ArrayList<>();
-        List<List<String>> names = new ArrayList<>();
+        List<List<String>> namesByPlace = new ArrayList<>();
         for (File each : locations) {
-            if (!scanned.contains(each) && (root != null || each.isDirectory())) {
+            if (!scannedFiles.contains(each) && (jarPackage != null || each.isDirectory())) {
                 Place place = Place.at(each);
-                List<String> covered = weavableClasses(place, root == null ? "" : root, main, options);
+                List<String> covered =
+                        weavableClasses(place, jarPackage == null ? "" : jarPackage, wholeJarMember, options);
                 places.add(place);
-                names.add(covered);
+                namesByPlace.add(covered);
                 foundOwner = foundOwner || hasOwner(place, covered);
             }
         }
         if (foundOwner && !places.isEmpty()) {
-            survey(places, names);
+            survey(places, namesByPlace);
         }
         for (Place each : places) {
             each.close();
         }
-        scanned.addAll(locations);
+        scannedFiles.addAll(locations);
     }
 
-    private static List<String> weavableClasses(Place place, String root, @Nullable String main, Options options) {
+    private static List<String> weavableClasses(
+            Place place, String jarPackage, @Nullable String wholeJarMember, Options options) {
         List<String> covered = new ArrayList<>();
-        for (String name : place.classes(root, main, options)) {
+        for (String name : place.classes(jarPackage, wholeJarMember, options)) {
             if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
                 covered.add(name);
             }
@@ -167,12 +177,12 @@ final class ClassScan {
      * Surveys the given classes, and catches any failure. Otherwise the class that is being loaded would stay unwoven,
      * and loading the next class would repeat the scan.
      */
-    private void survey(List<Place> places, List<List<String>> names) {
+    private void survey(List<Place> places, List<List<String>> namesByPlace) {
         try {
             Survey survey = loader.weaver().survey(loader.index());
             if (survey != null) {
                 for (int i = 0; i < places.size(); i++) {
-                    for (String name : names.get(i)) {
+                    for (String name : namesByPlace.get(i)) {
                         byte[] classFile = places.get(i).read(name);
                         if (classFile != null) { // A compiler may have deleted the class file in the meantime.
                             survey.add(classFile);

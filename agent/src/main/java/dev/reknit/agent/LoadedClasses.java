@@ -11,20 +11,20 @@ final class LoadedClasses {
     private final Instrumentation jvm;
     private final Options options;
     private final Outcome outcome;
-    private final AppLoaders known;
+    private final AppLoaders appLoaders;
 
-    LoadedClasses(Instrumentation jvm, Options options, Outcome outcome, AppLoaders known) {
+    LoadedClasses(Instrumentation jvm, Options options, Outcome outcome, AppLoaders appLoaders) {
         this.jvm = jvm;
         this.options = options;
         this.outcome = outcome;
-        this.known = known;
+        this.appLoaders = appLoaders;
     }
 
     /**
      * Retransforms the class loaders that are already loaded, so that {@link WeavingTransformer} makes them delegate
      * Reknit's classes to the loader that defines Reknit. It makes the same change to those that are loaded later.
      */
-    void askHomeFirst() {
+    void retransformClassLoaders() {
         for (Class<?> each : jvm.getAllLoadedClasses()) {
             if (isModifiable(each) && ClassLoader.class.isAssignableFrom(each)) {
                 retransform(each);
@@ -37,19 +37,19 @@ final class LoadedClasses {
      *
      * @return whether the system class loader has loaded any class of the application
      */
-    boolean letPass() {
+    boolean leaveUntracked() {
         ClassLoader application = ClassLoader.getSystemClassLoader();
-        boolean any = false;
+        boolean hasApplicationClass = false;
         for (Class<?> each : jvm.getAllLoadedClasses()) {
             ClassLoader loader = each.getClassLoader();
             if (loader != null && WeavingTransformer.isApplication(loader) && !each.isArray() && !each.isHidden()) {
                 String name = each.getName().replace('.', '/');
-                known.of(loader).letPass(name);
-                any |= loader == application && !WeavingTransformer.isReknit(name);
+                appLoaders.of(loader).leaveUntracked(name);
+                hasApplicationClass |= loader == application && !WeavingTransformer.isReknit(name);
             }
         }
-        known.startTracking();
-        return any;
+        appLoaders.startTracking();
+        return hasApplicationClass;
     }
 
     /**
@@ -67,10 +67,12 @@ final class LoadedClasses {
             } else if (isModifiable(each) && options.covers(each.getName())) {
                 byte[] classFile = classFile(each);
                 if (classFile != null
-                        && known.of(each.getClassLoader())
+                        && appLoaders
+                                .of(each.getClassLoader())
                                 .weaver()
                                 .mayConcern(
-                                        classFile, known.parents(each.getClassLoader(), each.getProtectionDomain()))) {
+                                        classFile,
+                                        appLoaders.parents(each.getClassLoader(), each.getProtectionDomain()))) {
                     retransform(each);
                 }
             }

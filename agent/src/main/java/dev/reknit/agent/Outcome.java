@@ -43,7 +43,7 @@ final class Outcome {
     }
 
     /** Connects the application log, because a class that may publish events is being loaded. */
-    void begin() {
+    void connectLog() {
         applicationLog.listen();
     }
 
@@ -53,7 +53,7 @@ final class Outcome {
     }
 
     /** Reports the problems of a class, and records its matched rules. */
-    void seen(ClassLoader loader, Weaving weaving) {
+    void reportProblems(ClassLoader loader, Weaving weaving) {
         if (report != null) {
             report.add(weaving.report());
         }

@@ -65,29 +65,29 @@ final class Place {
     }
 
     /**
-     * Returns the internal names of all classes of a folder, or of a jar's classes in one package and below it
-     * and of those that the option {@code state} selects.
+     * Returns the internal names of the classes to scan. A folder yields all its classes. A jar yields those in
+     * {@code jarPackage} and below it, and those that the option {@code state} selects.
      *
-     * @param inJar ends with a slash; empty for the unnamed package alone
-     * @param main a class whose presence selects all classes of a jar; null for none
+     * @param jarPackage ends with a slash; empty for the unnamed package alone
+     * @param wholeJarMember a class whose presence selects all classes of a jar; null for none
      */
-    List<String> classes(String inJar, @Nullable String main, Options options) {
+    List<String> classes(String jarPackage, @Nullable String wholeJarMember, Options options) {
         List<String> names = new ArrayList<>();
         if (folder != null) {
             addClasses(folder.toFile(), "", names, MAX_MISSES);
         } else if (jar != null) {
-            addJarClasses(jar, inJar, main, options, names);
+            addJarClasses(jar, jarPackage, wholeJarMember, options, names);
         }
         return names;
     }
 
     private static void addJarClasses(
-            JarFile jar, String inJar, @Nullable String main, Options options, List<String> names) {
-        boolean isWhole = main != null && jar.getEntry(main.concat(SUFFIX)) != null;
+            JarFile jar, String jarPackage, @Nullable String wholeJarMember, Options options, List<String> names) {
+        boolean isWhole = wholeJarMember != null && jar.getEntry(wholeJarMember.concat(SUFFIX)) != null;
         for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
             String path = all.nextElement().getName();
             if (path.endsWith(SUFFIX)) {
-                boolean isInPackage = inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar);
+                boolean isInPackage = jarPackage.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(jarPackage);
                 String name = path.substring(0, path.length() - SUFFIX.length());
                 if (isWhole || isInPackage || options.isState(name)) {
                     names.add(name);
@@ -102,7 +102,7 @@ final class Place {
      * abandons a top-level directory after {@link #MAX_MISSES} consecutive entries that are not packages (misses),
      * which ends any loop of symbolic links.
      *
-     * @return the number of misses that are still allowed
+     * @return the number of misses that are still allowed; finding a package restores the full allowance
      */
     private int addClasses(File directory, String prefix, List<String> names, int allowedMisses) {
         List<String> classes = new ArrayList<>();
@@ -115,7 +115,8 @@ final class Place {
                 subdirectories.add(each); // Judged by the name alone; a plain file lists nothing, and is a miss.
             }
         }
-        if (prefix.isEmpty() || anyMatchesItsPath(classes)) {
+        boolean isRootOrPackage = prefix.isEmpty() || anyMatchesItsPath(classes);
+        if (isRootOrPackage) {
             names.addAll(classes);
             // Each subdirectory gets a full allowance, so that one without packages cannot hide the packages beside it.
             for (String each : subdirectories) {
@@ -124,16 +125,18 @@ final class Place {
             }
             return MAX_MISSES;
         }
-        int left = allowedMisses - 1;
+        int missesLeft = allowedMisses - 1;
         if (!classes.isEmpty()) {
-            return left - classes.size(); // These class files belong to another root, so this is no package.
+            return missesLeft - classes.size(); // These class files belong to another root, so this is no package.
         }
+        // A directory without classes, such as "com", may lead to packages. Its subdirectories share one allowance.
         for (String each : subdirectories) {
-            if (left > 0) {
-                left = addClasses(new File(directory, each), prefix.concat(each).concat("/"), names, left);
+            if (missesLeft > 0) {
+                missesLeft = addClasses(
+                        new File(directory, each), prefix.concat(each).concat("/"), names, missesLeft);
             }
         }
-        return left;
+        return missesLeft;
     }
 
     /** Returns whether any of some class files declares the name that its path implies. */

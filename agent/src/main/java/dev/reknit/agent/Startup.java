@@ -56,8 +56,8 @@ public final class Startup {
             outcome.collectLines();
         }
         jvm.addTransformer(transformer, true);
-        boolean before = loaded.letPass();
-        loaded.askHomeFirst();
+        boolean before = loaded.leaveUntracked();
+        loaded.retransformClassLoaders();
         if (attached) {
             loaded.weave(null);
             System.setProperty(ATTACHED, String.join("\n", outcome.lines()));

@@ -93,47 +93,54 @@ final class WeavingTransformer implements ClassFileTransformer {
         if (name.equals("org/slf4j/LoggerFactory")) {
             outcome.slf4jUsed();
         }
-        AppLoader from = appLoaders.of(loader);
+        AppLoader appLoader = appLoaders.of(loader);
         RawClassFile raw = new RawClassFile(classFile);
-        if (!isLoaded && from.covers(name)) {
-            from.scan().before(name, raw, loader, domain, options);
+        if (!isLoaded && appLoader.covers(name)) {
+            // First read the related classes, so that this one is known to be state even if its owner loads later.
+            appLoader.scan().before(name, raw, loader, domain, options);
         }
         byte[] woven = null;
-        if (options.covers(name) && concerns(from, name, raw, appLoaders.parents(loader, domain), domain)) {
-            woven = weave(module, loader, name, isLoaded, classFile);
+        if (options.covers(name)) {
+            boolean staysUnwoven = tryToLetPass(appLoader, name, raw, appLoaders.parents(loader, domain), domain);
+            woven = staysUnwoven ? null : weave(module, loader, name, isLoaded, classFile);
         }
         if (!raw.mayHaveLoadClass()) {
             return woven;
         }
         // A class loader is also made to delegate Reknit's classes, so that the woven classes it defines find them.
-        byte[] delegating = loaderRewriter.rewrite(woven == null ? classFile : woven, from.index());
+        byte[] delegating = loaderRewriter.rewrite(woven == null ? classFile : woven, appLoader.index());
         return delegating == null ? woven : delegating;
     }
 
-    /** Returns whether a class must go to the weaver. If not, records that it stays unwoven. */
-    private static boolean concerns(
-            AppLoader from,
+    /**
+     * Records that a class stays unwoven, unless it concerns the weaver. Returns false if the class must be woven.
+     *
+     * @param parents tests whether a supertype passes on Reknit's annotations
+     */
+    private static boolean tryToLetPass(
+            AppLoader appLoader,
             String name,
             RawClassFile raw,
             Predicate<String> parents,
             @Nullable ProtectionDomain domain) {
-        Weaver weaver = from.weaver();
-        if (weaver.mayConcern(raw, parents, from.near(domain))) {
-            return true;
+        Weaver weaver = appLoader.weaver();
+        if (weaver.mayConcern(raw, parents, appLoader.near(domain))) {
+            return false;
         }
-        from.index().recordUnannotated(name);
+        appLoader.index().recordUnannotated(name);
         // This is refused if a decision on another class has meanwhile required that this one be woven.
-        return !weaver.letPass(name);
+        return weaver.letPass(name);
     }
 
     private byte @Nullable [] weave(
             @Nullable Module module, ClassLoader loader, String name, boolean loaded, byte[] classFile) {
-        outcome.begin();
-        AppLoader from = appLoaders.of(loader);
+        outcome.connectLog();
+        AppLoader appLoader = appLoaders.of(loader);
         // A loaded class cannot gain members, so its policies are inlined, unless it got the members when it loaded.
-        boolean inline = loaded && !from.isWovenAtLoad(name);
-        Weaving weaving = inline ? weaveLoaded(from, classFile) : from.weaver().weave(classFile, from.index());
-        outcome.seen(loader, weaving);
+        boolean inline = loaded && !appLoader.isWovenAtLoad(name);
+        Weaving weaving =
+                inline ? weaveLoaded(appLoader, classFile) : appLoader.weaver().weave(classFile, appLoader.index());
+        outcome.reportProblems(loader, weaving);
         if (weaving.alreadyWoven()) {
             modules.connect(module);
             return null;
@@ -141,7 +148,7 @@ final class WeavingTransformer implements ClassFileTransformer {
         if (weaving.classFile() == null) {
             return null;
         }
-        if (!from.seesRuntime()) {
+        if (!appLoader.seesRuntime()) {
             outcome.refused(
                     loader,
                     weaving.report().className(),
@@ -152,50 +159,50 @@ final class WeavingTransformer implements ClassFileTransformer {
         }
         modules.connect(module);
         if (!inline) {
-            from.wovenAtLoad(name);
+            appLoader.wovenAtLoad(name);
         }
         outcome.woven(loader, weaving.report());
         return weaving.classFile();
     }
 
     /** Unless the agent was attached, the application has not started, so unsupported methods can be made to throw. */
-    private Weaving weaveLoaded(AppLoader from, byte[] classFile) {
+    private Weaving weaveLoaded(AppLoader appLoader, byte[] classFile) {
         return attached
-                ? from.weaver().weaveLoaded(classFile, from.index())
-                : from.weaver().weaveLoadedEarly(classFile, from.index());
+                ? appLoader.weaver().weaveLoaded(classFile, appLoader.index())
+                : appLoader.weaver().weaveLoadedEarly(classFile, appLoader.index());
     }
 
     /** Weaves a class of the JDK. */
     private byte @Nullable [] weavePlatform(@Nullable Module module, String name, boolean loaded, byte[] classFile) {
-        // this loader determines which log receives the event
-        ClassLoader audience = ClassLoader.getSystemClassLoader();
+        // The JDK has no log of its own, so events go to that of the application.
+        ClassLoader loggingLoader = ClassLoader.getSystemClassLoader();
         String refusal = platform.refusal(module);
         if (refusal != null) {
-            // logs one line for all classes of a module
+            // Naming the module yields one line for all its classes.
             String what = module == null ? name.replace('/', '.') : module.getName();
-            outcome.refused(audience, what, "left as it was: ".concat(refusal));
+            outcome.refused(loggingLoader, what, "left as it was: ".concat(refusal));
             return null;
         }
-        outcome.begin();
+        outcome.connectLog();
         Weaving weaving = loaded
                 ? platform.weaver().weaveLoaded(classFile, platform.index())
                 : platform.weaver().weave(classFile, platform.index());
-        outcome.seen(audience, weaving);
+        outcome.reportProblems(loggingLoader, weaving);
         if (weaving.classFile() != null) {
             modules.connect(module);
-            outcome.woven(audience, weaving.report());
+            outcome.woven(loggingLoader, weaving.report());
         }
         return weaving.classFile();
     }
 
     private void refuse(@Nullable ClassLoader loader, String name, Throwable failure) {
         try {
-            ClassLoader audience = loader == null ? ClassLoader.getSystemClassLoader() : loader;
+            ClassLoader loggingLoader = loader == null ? ClassLoader.getSystemClassLoader() : loader;
             if (isApplication(loader)) {
-                appLoaders.of(audience).letPass(name);
+                appLoaders.of(loggingLoader).leaveUntracked(name);
             }
             outcome.refused(
-                    audience,
+                    loggingLoader,
                     name.replace('/', '.'),
                     "left as it was, because the weaver failed: " + failure
                             + "; exclude the class, and report this with its class file");

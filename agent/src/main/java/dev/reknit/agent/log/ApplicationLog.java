@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
  * retain its class loader.
  */
 public final class ApplicationLog implements Listener, DebugLog {
+    /** Lets the classes of a loader share one log. The values are weak, so that they cannot retain their keys. */
     private final Map<ClassLoader, WeakReference<LoaderLog>> byLoader = new WeakHashMap<>();
+
+    /** Holds each log strongly from the classes that have used it, which keeps it in {@link #byLoader}. */
     private final ClassValue<LoaderLog> byOwner = new ClassValue<>() {
         @Override
         protected LoaderLog computeValue(Class<?> owner) {
-            return of(owner.getClassLoader());
+            return logOf(owner.getClassLoader());
         }
     };
 
@@ -37,8 +40,7 @@ public final class ApplicationLog implements Listener, DebugLog {
 
     /** Subscribes to the runtime's events, unless the runtime sees SLF4J itself. */
     public synchronized void listen() {
-        // Removes the listener that the runtime uses when it cannot see SLF4J. This class writes to the application's
-        // SLF4J instead.
+        // Without SLF4J, the runtime writes to stderr. This class replaces that listener, even if the log is off.
         Environment.system().remove(ErrorStream.INSTANCE);
         if (listens || isOff()) {
             return;
@@ -47,8 +49,9 @@ public final class ApplicationLog implements Listener, DebugLog {
         if (mode == LogMode.DEBUG) {
             Environment.system().add(new EveryEvent());
         }
-        ClassLoader home = Event.class.getClassLoader();
-        if (home == null || !of(home).seesSlf4j()) {
+        ClassLoader runtimeLoader = Event.class.getClassLoader();
+        boolean runtimeSeesSlf4j = runtimeLoader != null && logOf(runtimeLoader).seesSlf4j();
+        if (!runtimeSeesSlf4j) {
             Environment.system().add(this);
         }
     }
@@ -59,7 +62,7 @@ public final class ApplicationLog implements Listener, DebugLog {
 
     @Override
     public void on(Event event) {
-        of(event).forEach(log -> log.on(event));
+        logsFor(event).forEach(log -> log.on(event));
     }
 
     @Override
@@ -82,20 +85,20 @@ public final class ApplicationLog implements Listener, DebugLog {
 
     /** Returns whether an event goes to SLF4J. Does not initialize SLF4J. */
     boolean reachesSlf4j(Event event) {
-        return of(event).stream().anyMatch(LoaderLog::seesSlf4j);
+        return logsFor(event).stream().anyMatch(LoaderLog::seesSlf4j);
     }
 
     /** Returns whether an event would be written now. This initializes SLF4J. */
     boolean takes(Event event) {
-        return of(event).stream().anyMatch(log -> log.takes(event));
+        return logsFor(event).stream().anyMatch(log -> log.takes(event));
     }
 
-    private Collection<LoaderLog> of(Event event) {
+    private Collection<LoaderLog> logsFor(Event event) {
         if (event instanceof Event.AtSite at) {
             return List.of(byOwner.get(at.site().owner()));
         }
         ClassLoader loader = event.loader();
-        return loader == null ? all() : List.of(of(loader));
+        return loader == null ? all() : List.of(logOf(loader));
     }
 
     /** Returns one log for each copy of SLF4J, or stderr if there is none. */
@@ -103,7 +106,7 @@ public final class ApplicationLog implements Listener, DebugLog {
         Map<String, LoaderLog> bySlf4j = new HashMap<>();
         synchronized (byLoader) {
             for (ClassLoader loader : List.copyOf(byLoader.keySet())) {
-                LoaderLog log = of(loader);
+                LoaderLog log = logOf(loader);
                 if (log.slf4j() != null) {
                     bySlf4j.putIfAbsent(log.slf4j(), log);
                 }
@@ -112,7 +115,7 @@ public final class ApplicationLog implements Listener, DebugLog {
         return bySlf4j.isEmpty() ? List.of(new LoaderLog(null)) : bySlf4j.values();
     }
 
-    private LoaderLog of(@Nullable ClassLoader loader) {
+    private LoaderLog logOf(@Nullable ClassLoader loader) {
         if (loader == null) {
             return new LoaderLog(null);
         }
