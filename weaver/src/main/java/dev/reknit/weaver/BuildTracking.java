@@ -31,7 +31,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
     private final Set<String> names = ConcurrentHashMap.newKeySet();
 
     /** The class files to survey, once all names, and so the origins of all classes, are known. */
-    private final List<byte[]> added = new ArrayList<>();
+    private final List<byte[]> toSurvey = new ArrayList<>();
 
     private final ClassIndex index;
     private final TrackingDecisions decisions;
@@ -81,14 +81,19 @@ final class BuildTracking implements TrackingDecisions.Scope {
     synchronized void add(String name, byte[] classFile) {
         names.add(name);
         if (survey != null) {
-            added.add(classFile);
+            toSurvey.add(classFile);
         }
     }
 
-    /** Whether a class must be woven even though it does not mention Reknit. */
+    /** Returns whether a class that does not mention Reknit must be woven. If not, records that it stays unwoven. */
     boolean concerns(String name, byte[] classFile) {
+        // Inherited annotations are the caller's concern, so no supertype counts here.
+        if (weaver().mayConcern(classFile, /* passesOn= */ supertype -> false)) {
+            return true;
+        }
         // letPass refuses a class that a decision on another class has meanwhile made relevant.
-        return weaver().mayConcern(classFile, superclass -> false) || !weaver.letPass(name);
+        boolean staysUnwoven = weaver.letPass(name);
+        return !staysUnwoven;
     }
 
     /** Returns the message of a tracking error that must fail the build for this class, or null if there is none. */
@@ -141,13 +146,13 @@ final class BuildTracking implements TrackingDecisions.Scope {
 
     /** Runs the survey once, over the added classes and those that an incremental build has skipped. */
     private synchronized void finish() {
-        Survey open = survey;
-        if (open != null) {
+        Survey pending = survey;
+        if (pending != null) {
             Map<String, byte[]> skipped = folder == null ? Map.of() : skippedIn(folder);
-            skipped.forEach(this::add);
-            added.forEach(open::add);
-            added.clear();
-            open.finish();
+            skipped.forEach(this::add); // The skipped classes join the names and the survey like all others.
+            toSurvey.forEach(pending::add);
+            toSurvey.clear();
+            pending.finish();
             survey = null;
             firstSkipped = skipped.entrySet().stream()
                     .filter(each -> needsWeaving(each.getKey(), each.getValue()))
@@ -178,7 +183,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
 
     /**
      * Returns whether a class needs weaving. A class that an earlier build wove in place needs none, as long as it is
-     * consistent with the other classes.
+     * consistent with the other classes. This runs within {@link #finish}, so it uses the weaver directly.
      */
     private boolean needsWeaving(String name, byte[] classFile) {
         if (!weaver.mayConcern(classFile, index::passesOnAnnotations) && weaver.letPass(name)) {

@@ -21,7 +21,7 @@ public record Prefilter(boolean mentionsReknit, Set<String> kin) {
 
     static Prefilter of(RawClassFile raw) {
         boolean mentionsReknit = raw.scan(Marks.PACKAGE);
-        return new Prefilter(mentionsReknit, mentionsReknit ? Set.of() : raw.kin());
+        return new Prefilter(mentionsReknit, mentionsReknit ? Set.of() : raw.annotationSources());
     }
 
     /** Whether the class may have Reknit annotations, declared or inherited. */

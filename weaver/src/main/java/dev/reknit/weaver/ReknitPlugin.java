@@ -129,7 +129,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             return false;
         }
         // The class may inherit annotations from its supertypes, the interfaces of its lambdas, and its annotations.
-        for (String each : new RawClassFile(classFile).kin()) {
+        for (String each : new RawClassFile(classFile).annotationSources()) {
             if (!Marks.isOurs(each) && tracking.index().passesOnAnnotations(each)) {
                 return true;
             }

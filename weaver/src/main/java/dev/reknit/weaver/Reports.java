@@ -74,9 +74,9 @@ final class Reports {
             ClassPlan plan, @Nullable TrackingDecisions tracking, @Nullable TrackedNest nest, ClassIndex index) {
         boolean checkpointed = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
         if (tracking != null) {
-            return tracking.account(plan.type(), nest, checkpointed);
+            return tracking.describeState(plan.type(), nest, checkpointed);
         }
-        return checkpointed ? TrackingDecisions.accountWithout(plan.type(), index) : List.of();
+        return checkpointed ? TrackingDecisions.describeStateWithoutTracking(plan.type(), index) : List.of();
     }
 
     /**

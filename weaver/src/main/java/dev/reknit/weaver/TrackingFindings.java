@@ -31,8 +31,8 @@ record TrackingFindings(
             return List.of();
         }
         List<TrackingDecisions.Failure> failures = plan.durable() == null
-                ? tracking.unwoven(plan.type(), classFile, plans)
-                : tracking.outdated(plan.type(), classFile, nest, plans, plan.logsEffects());
+                ? tracking.unwovenPartWarnings(plan.type(), classFile, plans)
+                : tracking.outdatedPartProblems(plan.type(), classFile, nest, plans, plan.logsEffects());
         return failures.stream().map(this::asProblem).toList();
     }
 

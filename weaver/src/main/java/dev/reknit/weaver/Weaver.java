@@ -141,7 +141,7 @@ public final class Weaver {
 
     /**
      * Records that a class stays unwoven because it does not {@linkplain #mayConcern concern} this weaver. Returns
-     * false if it has become relevant in the meantime, and must be woven after all.
+     * false if it has meanwhile become tracked or a helper, and must be woven after all.
      *
      * @param name the internal name
      */
@@ -201,7 +201,7 @@ public final class Weaver {
     /** Reports a class that is already woven. It stays as it is, but still affects the decisions on other classes. */
     private Weaving acceptWoven(ClassModel type, ClassPlan requested, byte[] classFile, ClassIndex index) {
         if (tracking != null) {
-            tracking.woven(type);
+            tracking.registerWoven(type);
         }
         ClassPlan plan = scheduleHelpers(requested, classFile, index);
         return new Weaving(null, /* alreadyWoven= */ true, report(plan, classFile, /* nest= */ null, index));
@@ -232,9 +232,9 @@ public final class Weaver {
         if (nest != null) {
             return nest;
         }
-        // Make "not tracked" final. If letPass refuses, a decision on another class has meanwhile required barriers in
-        // this one, so ask again.
-        return tracking.letPass(type.name()) ? null : tracking.nest(type, classFile, plans);
+        // This fails if a decision on another class has meanwhile required barriers in this one; then ask again.
+        boolean staysUntracked = tracking.letPass(type.name());
+        return staysUntracked ? null : tracking.nest(type, classFile, plans);
     }
 
     /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
@@ -346,8 +346,9 @@ public final class Weaver {
         if (type.isWoven()) {
             return new Weaving(null, /* alreadyWoven= */ true, reportLoaded(plan(type, classFile, index), index));
         }
+        // A loaded class cannot gain members. So it stays untracked even if letPass objects, and keeps only the
+        // policies that need no members.
         letPass(type.name());
-        // A loaded class cannot gain members, so it stays untracked, and keeps only the policies that need none.
         ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
         return new Weaving(woven, /* alreadyWoven= */ false, reportLoaded(plan, index));

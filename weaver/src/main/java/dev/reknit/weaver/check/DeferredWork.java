@@ -35,10 +35,10 @@ public final class DeferredWork {
             LaterWork.TASKS);
 
     /**
-     * Task types. They are matched exactly, because their subtypes are often plain data that happens to implement the
-     * interface.
+     * Functions that the caller may run later. They are matched exactly, because their subtypes are often plain data
+     * that happens to implement the interface.
      */
-    private static final List<String> TASKS = List.of(
+    private static final List<String> FUNCTIONS = List.of(
             "java/util/concurrent/Callable",
             "java/util/function/Supplier",
             "java/lang/Runnable",
@@ -56,15 +56,15 @@ public final class DeferredWork {
             return index.find("dev/reknit/kotlin/KotlinCoroutines").isPresent();
         }
         Type result = method.result();
-        return mayReturnDeferred(method)
+        return returnsObjectOtherThanStage(method)
                 && (hasService(result.getInternalName(), index) || isFutureInterface(result.getInternalName(), index));
     }
 
     /** Whether the method returns a publisher or task other than a stage of the JDK, whether or not it is guarded. */
-    public static boolean isReturnedBy(MethodModel method, ClassIndex index) {
+    public static boolean returnsTask(MethodModel method, ClassIndex index) {
         Type result = method.result();
-        return mayReturnDeferred(method)
-                && !isNeverDeferred(result.getInternalName())
+        return returnsObjectOtherThanStage(method)
+                && !isCommonJdkType(result.getInternalName())
                 && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
     }
 
@@ -72,7 +72,7 @@ public final class DeferredWork {
     public static void warn(Subject at, Problems problems) {
         MethodModel method = at.guarded();
         Type result = method.result();
-        if (!mayReturnDeferred(method)) {
+        if (!returnsObjectOtherThanStage(method)) {
             return;
         }
         String remedy = remedy(result.getInternalName(), at.types());
@@ -109,7 +109,7 @@ public final class DeferredWork {
 
     private static void warnOfPoolMethod(Subject at, Problems problems, MethodModel method) {
         Type result = method.result();
-        String remedy = method.has(Opcodes.ACC_PUBLIC) && mayReturnDeferred(method)
+        String remedy = method.has(Opcodes.ACC_PUBLIC) && returnsObjectOtherThanStage(method)
                 ? remedy(result.getInternalName(), at.types())
                 : "";
         if (method.isSuspend() && !isGuarded(method, at.index())) {
@@ -128,7 +128,7 @@ public final class DeferredWork {
     }
 
     /** Whether a method returns an object other than the JDK's stages and futures, which policies guard anyway. */
-    private static boolean mayReturnDeferred(MethodModel method) {
+    private static boolean returnsObjectOtherThanStage(MethodModel method) {
         return method.result().getSort() == Type.OBJECT && !method.isAsynchronous();
     }
 
@@ -142,12 +142,12 @@ public final class DeferredWork {
                 return each.getKey();
             }
         }
-        return TASKS.contains(name) ? "guard what it calls" : "";
+        return FUNCTIONS.contains(name) ? "guard what it calls" : "";
     }
 
     /** Whether a {@link DeferredResult} service handles the type, judging by the service's type argument. */
     private static boolean hasService(String name, ClassIndex index) {
-        if (isNeverDeferred(name)
+        if (isCommonJdkType(name)
                 || index.find(name).filter(DeferredWork::isGeneric).isEmpty()) {
             return false;
         }
@@ -167,7 +167,7 @@ public final class DeferredWork {
      * Returns whether a type is one of the most common results, the JDK's strings, numbers and collections. This is a
      * shortcut, since they are never deferred.
      */
-    private static boolean isNeverDeferred(String name) {
+    private static boolean isCommonJdkType(String name) {
         // The class is directly in a package such as java.lang or java.util, not in a subpackage.
         return RawClassFile.isPlatform(name) && name.indexOf('/', "java/util/".length()) < 0;
     }

@@ -51,8 +51,8 @@ public final class MemberAccesses extends MethodVisitor {
         public final List<String> caught = new ArrayList<>();
 
         /**
-         * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, the
-         * number of a local variable, or a string constant.
+         * The source of the instruction's first operand, which is usually the receiver: an {@code Access} for a field
+         * or a result, an {@code Integer} for a local variable, or a {@code String} for a constant; null if unknown.
          */
         public @Nullable Object origin;
 
@@ -100,7 +100,7 @@ public final class MemberAccesses extends MethodVisitor {
     private void add(int opcode, Use use, int popped, int pushed) {
         Access access = new Access(opcode, use);
         access.origin = origins.get(height - popped);
-        access.unconditional = heightsAtTargets.isEmpty();
+        access.unconditional = heightsAtTargets.isEmpty(); // ASM visits all handlers before the code.
         access.resultUsed = pushed > 0;
         for (Handler each : handlers) {
             if (visitedLabels.contains(each.start) && !visitedLabels.contains(each.end)) {
@@ -240,15 +240,15 @@ public final class MemberAccesses extends MethodVisitor {
 
     @Override
     public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
-        heightsAtTargets.put(handler, 1);
+        heightsAtTargets.put(handler, 1); // The stack of a handler holds only the exception.
         handlers.add(new Handler(start, end, type));
     }
 
     @Override
     public void visitLabel(Label label) {
         visitedLabels.add(label);
-        // At a jump target or a handler, continue with the stack height that was recorded for it. If that is greater,
-        // the negative number of popped slots raises the height.
-        adjustStack(height - heightsAtTargets.getOrDefault(label, height), 0);
+        // At a jump target or a handler, continue with the stack height that was recorded for it.
+        height = heightsAtTargets.getOrDefault(label, height);
+        origins.tailMap(height).clear();
     }
 }

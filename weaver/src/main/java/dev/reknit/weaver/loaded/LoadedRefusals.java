@@ -31,7 +31,7 @@ public final class LoadedRefusals {
                         refusal(requested, "", "Checkpointed", "its objects would need members that it does not have"),
                         index);
         List<MethodPlan> methods = new ArrayList<>();
-        List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());
+        List<ClassPlan.RefusedMethod> throwing = new ArrayList<>(plan.refused());
         List<Problem> problems = new ArrayList<>(plan.problems());
         for (MethodPlan each : plan.methods()) {
             Optional<String> reason = reason(plan, each);
@@ -42,7 +42,7 @@ public final class LoadedRefusals {
                 Problem problem = refusal(plan, each.method().display(), policy, reason.get());
                 problems.add(problem);
                 if (each.isRecorded()) { // A workflow or step must not run without being recorded.
-                    refused.add(Durability.refused(plan.type(), each.method(), problem.line()));
+                    throwing.add(Durability.refused(plan.type(), each.method(), problem.line()));
                 }
             }
         }
@@ -51,7 +51,7 @@ public final class LoadedRefusals {
             problems.add(refusal(plan, each.field().name(), "Redundant", reason));
         }
         if (inUse) {
-            refused.clear(); // Methods of a running application are only reported, and are not made to throw.
+            throwing.clear(); // Methods of a running application are only reported, and are not made to throw.
         }
         return new ClassPlan(
                 plan.type(),
@@ -60,7 +60,7 @@ public final class LoadedRefusals {
                 problems,
                 plan.rules(),
                 /* durable= */ null,
-                refused,
+                throwing,
                 /* replicas= */ null,
                 /* journal= */ null);
     }
@@ -78,7 +78,7 @@ public final class LoadedRefusals {
         if (method.leavesThread()) {
             return Optional.of("its attempts run on another thread, which requires an additional method");
         }
-        if (method.isExclusive()) {
+        if (method.mayBeSkipped()) {
             return Optional.of("the policy may skip the call, which requires an additional method");
         }
         if (method.method().has(Opcodes.ACC_SYNCHRONIZED) && method.hasAttempts()) {

@@ -60,19 +60,25 @@ public final class LoadedRewriter {
 
     private static byte[] redefine(byte[] classFile, ClassPlan plan, ClassIndex index) {
         String name = plan.type().binaryName();
-        ClassFileLocator others = new IndexedClassFiles(index);
+        ClassFileLocator otherClasses = new IndexedClassFiles(index);
+        // Byte Buddy describes the class from an outline without generic signatures and nested classes, and takes
+        // missing types as empty. It would otherwise fail on classes that the JVM accepts.
         ClassFileLocator outline = ClassFileLocator.Simple.of(name, Erased.outline(classFile));
         TypePool pool = new TypePool.Default.WithLazyResolution(
-                new MissingTypes(), new ClassFileLocator.Compound(outline, others), TypePool.Default.ReaderMode.FAST);
+                new MissingTypes(),
+                new ClassFileLocator.Compound(outline, otherClasses),
+                TypePool.Default.ReaderMode.FAST);
         TypeDescription type = pool.describe(name).resolve();
-        ClassFileLocator files = new ClassFileLocator.Compound(ClassFileLocator.Simple.of(name, classFile), others);
+        // It rewrites the full class file. The options accept any class, and rule out new members and initializers.
+        ClassFileLocator fullClasses =
+                new ClassFileLocator.Compound(ClassFileLocator.Simple.of(name, classFile), otherClasses);
         DynamicType.Builder<?> builder = new ByteBuddy()
                 .with(TypeValidation.DISABLED)
                 .with(InstrumentedType.Factory.Default.FROZEN)
                 .with(MethodGraph.Compiler.ForDeclaredMethods.INSTANCE)
                 .with(Implementation.Context.Disabled.Factory.INSTANCE)
-                .redefine(type, files)
-                .visit(new Erased.Signature(plan.type().signature()))
+                .redefine(type, fullClasses)
+                .visit(new Erased.Signature(plan.type().signature())) // Restores what the outline has hidden.
                 .visit(tiers(plan));
         try (DynamicType.Unloaded<?> woven = builder.make(pool)) {
             return woven.getBytes();
@@ -106,7 +112,7 @@ public final class LoadedRewriter {
     }
 
     private static Advice attempts(MethodPlan method) {
-        JavaConstant quiet = JavaConstant.Simple.ofLoaded(method.isQuiet() ? 1 : 0);
+        JavaConstant quiet = JavaConstant.Simple.ofLoaded(method.hasNoAdmissions() ? 1 : 0);
         return Advice.withCustomMapping()
                 .bind(Constant.class, callSite(method, Gate.class, CallSites.class, quiet), Gate.class)
                 .to(AttemptsAdvice.class, file(AttemptsAdvice.class));

@@ -6,8 +6,12 @@ import dev.reknit.weaver.model.Origin.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application of a class, as opposed to its libraries. It is defined by where the classes come from. {@link #has}
- * tells whose code is checked as the user's, and {@link #weaves} which classes of the state are woven.
+ * The application of a class, as opposed to its libraries. {@link #has} tells whose code is checked as the user's, and
+ * {@link #weaves} which classes of the state are woven.
+ *
+ * <p>Both depend on the {@link Origin} of a class: this build ({@code OWN}), another module or a dependency, which are
+ * <i>out of reach</i> of this weaver, or a folder or jar of a class loader. A <i>bundle</i> is a jar that has the
+ * application together with its libraries. The <i>package rule</i> adds the classes that share a package prefix.
  *
  * @param home the origin of the class
  * @param prefix selects further classes by the deprecated {@link PackageRule}, for example {@code com.acme.} for
@@ -48,7 +52,8 @@ public record Application(
         }
         Origin origin = index.origin(type);
         if (type.startsWith("dev/reknit/")) {
-            return origin.equals(home) && origin.kind() != Kind.BUNDLE; // The extensions are libraries.
+            // Reknit's extensions are libraries, except to classes of their own module or jar.
+            return origin.equals(home) && origin.kind() != Kind.BUNDLE;
         }
         return switch (origin.kind()) {
             case OWN, MODULE, FOLDER -> true;
@@ -63,10 +68,14 @@ public record Application(
      */
     public boolean weaves(ClassModel type) {
         Origin origin = index.origin(type.name());
-        return isWovenAsState(type)
-                || origin.kind() == Kind.OWN
-                || weavesByPackage(type)
-                || (origin.equals(home) && !origin.isOutOfReach() && !(origin.isJar() && needsForm(type)));
+        return isWovenAsState(type) || origin.kind() == Kind.OWN || weavesByPackage(type) || weavesAtHome(type, origin);
+    }
+
+    private boolean weavesAtHome(ClassModel type, Origin origin) {
+        if (!origin.equals(home) || origin.isOutOfReach()) {
+            return false;
+        }
+        return !origin.isJar() || !needsForm(type);
     }
 
     /**

@@ -262,7 +262,7 @@ public final class ClassIndex {
             if (raw == null) {
                 continue; // The type is unreadable, or known to pass on nothing.
             }
-            for (String each : raw.kin()) {
+            for (String each : raw.annotationSources()) {
                 // Visit each type only once, because damaged class files may form an inheritance cycle.
                 if (!Marks.isOurs(each) && reachedFrom.putIfAbsent(each, next) == null) {
                     pending.add(each);

@@ -99,7 +99,7 @@ public final class ClassModelReader extends ClassVisitor {
         ClassModelReader reader = new ClassModelReader();
         ClassModel type = parse(classFile, flags, reader);
         // Injected fields are recognized by their assignments, so even an outline needs the code here.
-        if (InjectedFields.concern(type)) {
+        if (InjectedFields.mayOccurIn(type)) {
             ClassModel code = (flags & ClassReader.SKIP_CODE) == 0
                     ? type
                     : parse(classFile, ClassReader.SKIP_DEBUG, new ClassModelReader());
@@ -209,13 +209,13 @@ public final class ClassModelReader extends ClassVisitor {
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         expect(!name.isEmpty() && Descriptor.isOfMethod(descriptor), name, descriptor);
         List<AnnotationModel> memberAnnotations = new ArrayList<>();
-        List<Integer> keys = new ArrayList<>();
+        List<Integer> keyParameters = new ArrayList<>();
         List<MethodModel.FieldWrite> writes = new ArrayList<>();
-        List<MethodModel.Call> passedOn = new ArrayList<>(1);
+        List<MethodModel.Call> delegatedCalls = new ArrayList<>(1);
         String owner = this.name;
-        List<String> unrecorded = new ArrayList<>(0);
+        List<String> unrecordedInputs = new ArrayList<>(0);
         List<MethodModel.Effect> effects = new ArrayList<>(1);
-        List<String> callerQuestions = new ArrayList<>(0);
+        List<String> callerLookups = new ArrayList<>(0);
         // The visitors below fill the lists of this model while the method is read.
         methods.add(new MethodModel(
                 access,
@@ -224,18 +224,20 @@ public final class ClassModelReader extends ClassVisitor {
                 signature,
                 exceptions == null ? List.of() : List.of(exceptions),
                 memberAnnotations,
-                keys,
+                keyParameters,
                 writes,
-                passedOn,
-                unrecorded,
+                delegatedCalls,
+                unrecordedInputs,
                 effects,
-                callerQuestions));
+                callerLookups));
         // From the inside out, the visitors find the one call to which the method only delegates, the inputs that a
         // journal cannot record, and the lookups of the caller.
-        // GivenValues tells whether a field is assigned a parameter.
-        MethodVisitor code = new CallerQuestions(callerQuestions, new Unrecorded(unrecorded, new PassedOn(passedOn)));
-        GivenValues values = new GivenValues(descriptor, new Effects(effects, owner, code));
-        return new MethodVisitor(api, values) {
+        MethodVisitor code =
+                new CallerQuestions(callerLookups, new Unrecorded(unrecordedInputs, new PassedOn(delegatedCalls)));
+        // Effects lists the instructions that may mutate an object. GivenValues tells whether the value that a field is
+        // about to get is a parameter.
+        GivenValues givenValues = new GivenValues(descriptor, new Effects(effects, owner, code));
+        return new MethodVisitor(api, givenValues) {
             @Override
             public AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {
                 return new AnnotationReader(descriptor, memberAnnotations);
@@ -248,7 +250,7 @@ public final class ClassModelReader extends ClassVisitor {
                     valueParameters.add(new InjectedFields.Parameter(methods.get(methods.size() - 1), parameter));
                 }
                 if (descriptor.equals(Marks.KEY)) {
-                    keys.add(parameter);
+                    keyParameters.add(parameter);
                 }
                 return null;
             }
@@ -272,7 +274,7 @@ public final class ClassModelReader extends ClassVisitor {
             @Override
             public void visitFieldInsn(int opcode, String of, String field, String type) {
                 if ((opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) && of.equals(owner)) {
-                    writes.add(new MethodModel.FieldWrite(field, opcode == Opcodes.PUTSTATIC, values.isGiven()));
+                    writes.add(new MethodModel.FieldWrite(field, opcode == Opcodes.PUTSTATIC, givenValues.isGiven()));
                 }
                 super.visitFieldInsn(opcode, of, field, type);
             }

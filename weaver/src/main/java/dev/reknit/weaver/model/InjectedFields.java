@@ -9,8 +9,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the fields of a durable class into which a container injects collaborators, and treats them as {@code
- * @Ephemeral}. A field that the class also assigns elsewhere is state, and so are the JDK's data types.
+ * Finds the fields of a durable class into which a container injects <i>beans</i>, the objects that it manages, and
+ * treats them as {@code @Ephemeral}. A field that the class also assigns elsewhere is state, and so are the JDK's data
+ * types. A <i>service</i> is a type that is never data, such as a {@code DataSource}, wherever its object comes from.
  */
 public final class InjectedFields {
     static final String VALUE = "Lorg/springframework/beans/factory/annotation/Value;";
@@ -34,7 +35,7 @@ public final class InjectedFields {
     private static final List<String> COMPONENTS =
             List.of("Lorg/springframework/stereotype/", "Lorg/springframework/web/bind/annotation/RestController;");
 
-    /** Types that are never data. */
+    /** The descriptor prefixes of the services. */
     private static final List<String> SERVICES = List.of(
             "Ljavax/sql/",
             "Ljava/time/Clock;",
@@ -56,13 +57,14 @@ public final class InjectedFields {
 
     private InjectedFields() {}
 
+    /** A parameter with Spring's {@code @Value}, which receives configured data instead of a bean. */
     record Parameter(MethodModel method, int index) {}
 
     /**
      * Returns whether a class may have injected fields to mark. An already woven class keeps the state fields that it
      * was woven with.
      */
-    static boolean concern(ClassModel type) {
+    static boolean mayOccurIn(ClassModel type) {
         return type.annotation("Ldev/reknit/Checkpointed;").isPresent() && !type.isWoven();
     }
 
@@ -101,7 +103,8 @@ public final class InjectedFields {
         for (MethodModel method : type.methods()) {
             for (MethodModel.FieldWrite write : method.writes()) {
                 if (write.field().equals(field.name())) {
-                    if (!write.isGiven() || !isInjectionPoint(method, field, type)) {
+                    boolean storesArgument = write.isGiven();
+                    if (!storesArgument || !isInjectionPoint(method, field, type)) {
                         return false;
                     }
                     injected = true;
@@ -136,7 +139,7 @@ public final class InjectedFields {
     }
 
     /**
-     * Returns the annotations that count as injecting a service into a field. The standard annotations count only in
+     * Returns the annotations that count as injecting a bean into a field. The standard annotations count only in
      * Spring components and for service types, because other containers use them too, and by default inject a new
      * object, which is state.
      */
@@ -152,7 +155,7 @@ public final class InjectedFields {
         String signature = field.signature();
         for (String each : BEAN_CONTAINERS) {
             if (signature != null && signature.startsWith(each)) {
-                type = signature.substring(each.length()).replace("+", "");
+                type = signature.substring(each.length()).replace("+", ""); // "+" stands for "? extends".
             }
         }
         return startsWithAny(type, SERVICES)

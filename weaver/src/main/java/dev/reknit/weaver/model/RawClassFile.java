@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An <i>entry</i> is an index into the constant pool, {@code at} is an offset into the bytes, and a <i>text</i> is a
  * UTF-8 entry. {@link #hasTextBeginning(String)} walks the pool at each call, and allocates nothing. The queries for
- * names and references run {@link #scan} once, and then use the offsets that it has cached.
+ * names and references run {@link #scan} once, and then use the offsets that it has cached. They check each offset,
+ * except for {@link #annotationSources}, which also reads beyond the pool, and instead catches an index out of bounds.
  */
 public final class RawClassFile {
     /** The offset of the first constant pool entry. The number of entries is in the two bytes before it. */
@@ -197,11 +198,11 @@ public final class RawClassFile {
     }
 
     /**
-     * Like {@link #hasTextBeginning(String)}, but also caches the data that the other queries of this class need, so
-     * that the pool is scanned only once. The scan stops at a match, and is then incomplete. Returns false for a
-     * truncated file.
+     * Returns whether a text starts with a prefix, like {@link #hasTextBeginning(String)}. The scan stops at a match.
+     * If it reaches the end of the pool instead, it returns false and caches the offsets that the other queries need,
+     * so that the pool is walked only once.
      *
-     * @param beginning null to scan the whole pool
+     * @param beginning null to match nothing, and so only fill the cache
      */
     public boolean scan(@Nullable String beginning) {
         int[] found = new int[entries];
@@ -394,11 +395,11 @@ public final class RawClassFile {
      * Types of the platform and of {@linkplain #isForeign frameworks} are omitted. Empty if the bytes are not a class
      * file.
      */
-    public Set<String> kin() {
+    public Set<String> annotationSources() {
         Set<String> names = new LinkedHashSet<>();
         try {
             if (positions == null) {
-                scan("\0"); // No text has a zero byte, so this scans the whole pool.
+                scan("\0"); // No valid text has a zero byte, so nothing matches, and the cache is filled.
             }
             int[] pool = positions;
             if (pool == null) {
@@ -445,22 +446,26 @@ public final class RawClassFile {
         }
         int className = parenthesis + ")L".length();
         if (bytes[last] == ';' && bytes[parenthesis + 1] == 'L' && !isForeign(className)) {
-            addIfPresent(textBetween(className, last), names);
+            addIfPresent(decodeRange(className, last), names);
         }
     }
 
-    private @Nullable String textBetween(int from, int to) {
+    /** Decodes a part of a text; null if it is not standard UTF-8. */
+    private @Nullable String decodeRange(int from, int to) {
         String text = new String(bytes, from, to - from, UTF_8);
         return text.indexOf('\uFFFD') < 0 ? text : null;
     }
 
+    /** Like {@link #className}, but returns null for a foreign class, without creating its string. */
     private @Nullable String nonForeignClassName(int entry, int[] pool) {
         int at = pool[entry];
         if (at == ABSENT || bytes[at] != CLASS) {
             return null;
         }
         int name = pool[unsignedShort(at + 1)];
-        return name == ABSENT || bytes[name] != TEXT || isForeign(name + CHARACTERS) ? null : textWithLength(name + 1);
+        return name == ABSENT || bytes[name] != TEXT || isForeign(name + CHARACTERS)
+                ? null
+                : decodeModifiedUtf8(name + 1);
     }
 
     private static void addIfPresent(@Nullable String name, Set<String> to) {
@@ -502,7 +507,7 @@ public final class RawClassFile {
         for (int left = unsignedShort(from); left > 0; left--) {
             int type = pool[unsignedShort(at)];
             // The class name begins after the "L" of the descriptor.
-            String descriptor = isForeign(type + CHARACTERS + 1) ? null : textWithLength(type + 1);
+            String descriptor = isForeign(type + CHARACTERS + 1) ? null : decodeModifiedUtf8(type + 1);
             if (descriptor != null && descriptor.length() > 2) {
                 names.add(descriptor.substring(1, descriptor.length() - 1));
             }
@@ -536,7 +541,7 @@ public final class RawClassFile {
     // ---- reading texts and numbers
 
     /** Decodes the modified UTF-8 string whose two-byte length is at an offset; null if it is malformed. */
-    private @Nullable String textWithLength(int at) {
+    private @Nullable String decodeModifiedUtf8(int at) {
         String text = new String(bytes, at + 2, Math.min(unsignedShort(at), bytes.length - at - 2), UTF_8);
         if (text.indexOf('\uFFFD') < 0) {
             return text;

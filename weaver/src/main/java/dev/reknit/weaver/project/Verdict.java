@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Logs all problems of a project, then decides whether the build continues. Each instance is used once. */
 final class Verdict {
-    /** The warnings about code that earlier releases have accepted in a strict build. */
+    /** The warnings that never fail a build, not even a strict one, because earlier releases accepted such code. */
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
             WeaveCode.FAILED_RESULT_COMMITTED,
             WeaveCode.WRITE_NOT_COVERED,
@@ -38,12 +38,12 @@ final class Verdict {
     List<String> check() throws WeaveFailedException {
         checkRuntime();
         List<Problem> errors = project.report().problems(Problem.Severity.ERROR);
-        List<Problem> warnings = new ArrayList<>();
+        List<Problem> failingWarnings = new ArrayList<>();
         for (Problem each : project.report().problems(Problem.Severity.WARNING)) {
             boolean fails = options.failOnWarning() && !isAdvice(each);
             log(fails, each.line());
             if (fails) {
-                warnings.add(each);
+                failingWarnings.add(each);
             }
         }
         errors.forEach(each -> log(options.failOnError(), each.line()));
@@ -55,13 +55,14 @@ final class Verdict {
         if (options.failOnError()) {
             addFailureReason(errors, project.failures().size(), "error", "");
         }
-        addFailureReason(warnings, 0, "warning", ", with failOnWarning");
+        addFailureReason(failingWarnings, 0, "warning", ", with failOnWarning");
         if (!failureReasons.isEmpty()) {
             throw new WeaveFailedException(failureReasons);
         }
         return List.copyOf(loggedWarnings);
     }
 
+    /** {@code METHOD_DEFERS_WORK} is advice only for state annotations; for call policies, it fails a strict build. */
     private static boolean isAdvice(Problem warning) {
         return ADVICE.contains(warning.code())
                 || (warning.code() == WeaveCode.METHOD_DEFERS_WORK
@@ -79,7 +80,7 @@ final class Verdict {
                     + tool.howToAdd(missing));
         }
         if (project.olderRuntime() != null) {
-            log(false, OlderRuntime.warning(project.olderRuntime()));
+            log(/* fails= */ false, OlderRuntime.warning(project.olderRuntime()));
         }
         ModuleDeclaration module = project.module();
         if (module != null) {
@@ -87,6 +88,11 @@ final class Verdict {
         }
     }
 
+    /**
+     * Checks the module declaration. Weaving has added a missing {@code requires}, except in a signed or sealed one.
+     *
+     * @param suggested the part that messages name: the whole runtime if the project depends on it, else {@code needed}
+     */
     private void checkModule(ModuleDeclaration module, RuntimePart needed, RuntimePart suggested) {
         if (!module.reads(needed)) {
             failureReasons.add("module " + module.name() + " has woven classes, which call " + suggested.artifact()

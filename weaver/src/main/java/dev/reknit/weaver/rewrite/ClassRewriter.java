@@ -60,7 +60,7 @@ public final class ClassRewriter extends ClassVisitor {
 
     /**
      * For each workflow, the methods that it calls inside a {@code finally}-protected block or one that catches errors.
-     * The woven class lists them in a constant for the workflow engine.
+     * {@link #split} fills the sets, and {@link #addConstantFields} lists them for the workflow engine.
      */
     private final Map<String, Set<String>> handledCalls = new LinkedHashMap<>();
 
@@ -186,7 +186,7 @@ public final class ClassRewriter extends ClassVisitor {
 
     private void declareGates(MethodPlan method) {
         MethodModel model = method.method();
-        // Fail early if the name of a method that may be generated for this one would be too long.
+        // Weaving derives method names from this one, such as that of the locked tier. Fail early if it is too long.
         Limits.checkName(Names.locked(model.name()));
         if (method.hasAttempts()) {
             String name = Names.gate(attemptGates.size());
@@ -303,7 +303,10 @@ public final class ClassRewriter extends ClassVisitor {
         return refusal == null ? code : new RefusedCode(code, refusal);
     }
 
-    /** Makes a constructor register a durable object, and fill the {@code @Redundant} instance fields. */
+    /**
+     * Makes a constructor register a durable object, and fill the {@code @Redundant} instance fields. Replicas do not
+     * register themselves, because their proxy registers them together, as one durable object.
+     */
     private MethodVisitor withConstructorHooks(MethodVisitor next) {
         MethodVisitor code =
                 durable == null || plan.replicas() != null ? next : new ConstructionEnd(next, type, durable);
@@ -341,10 +344,12 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     private void checkMemberLimits() {
-        int initializerAndVersion = 2;
+        // A margin for the members that visitEnd may add: two fields besides the constants, and the class initializer.
+        int spareFields = 3;
+        int spareMethods = 2;
         int methods = type.methods().size() + attemptGates.size() + stateGates.size() + exclusive.size();
-        Limits.check("fields", type.fields().size() + allConstants().size() + initializerAndVersion + 1);
-        Limits.check("methods", methods + initializerAndVersion);
+        Limits.check("fields", type.fields().size() + allConstants().size() + spareFields);
+        Limits.check("methods", methods + spareMethods);
     }
 
     /** Adds the fields of the gates, and the strings that the runtime reads from the woven class. */
@@ -362,7 +367,8 @@ public final class ClassRewriter extends ClassVisitor {
                     String.join(";", each.getValue()));
         }
         if (durable != null) {
-            addField(access, Marks.CLASSES, "Ljava/lang/String;", durable.member());
+            String allowlist = durable.member();
+            addField(access, Marks.CLASSES, "Ljava/lang/String;", allowlist);
             JournalChoice journal = plan.journal();
             if (journal != null && journal.logsEffects()) {
                 addField(access, Marks.EFFECTS, "Ljava/lang/String;", HazardText.of(journal.hazards()));

@@ -12,7 +12,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Prepends a test to the constructors and methods of a class with replicas: if the receiver is the proxy (the front),
- * the call is forwarded to the replicas. {@link ReplicaGate} shows the equivalent Java code.
+ * the call is forwarded to the replicas. A replica is an instance of the same class, and runs the original code. In a
+ * constructor, the proxy only creates the replicas, and returns. {@link ReplicaGate} shows the equivalent Java code.
  */
 final class FrontPrologue extends MethodVisitor {
     /** The field that is non-null only in a proxy. */
@@ -48,30 +49,31 @@ final class FrontPrologue extends MethodVisitor {
 
     /** Returns the constant that holds a class's gate. */
     static Constant gate(ClassModel type) {
-        return new Constant(Marks.PREFIX + "front", GATE, type.binaryName(), null, null);
+        return new Constant(
+                Marks.PREFIX + "front", GATE, type.binaryName(), /* descriptor= */ null, /* number= */ null);
     }
 
     @Override
     public void visitCode() {
         super.visitCode();
         Emitter emit = new Emitter(mv, type, method);
-        Label replica = new Label();
+        Label originalCode = new Label();
         if (method.isInitializer()) {
-            construct(emit, replica);
+            writeProxyConstruction(emit, originalCode);
         } else {
-            call(emit, replica);
+            writeForwarding(emit, originalCode);
         }
-        mv.visitLabel(replica);
+        mv.visitLabel(originalCode);
         if (type.version() >= Opcodes.V1_6) {
             mv.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
         }
         mv.visitInsn(Opcodes.NOP); // separates this frame from a frame at the start of the original code
     }
 
-    private void construct(Emitter emit, Label replica) {
+    private void writeProxyConstruction(Emitter emit, Label originalCode) {
         gate.load(mv, type.name());
         emit.callRuntime(GATE, "isFront", "()Z");
-        mv.visitJumpInsn(Opcodes.IFEQ, replica);
+        mv.visitJumpInsn(Opcodes.IFEQ, originalCode);
         emit.loadSelf();
         mv.visitMethodInsn(Opcodes.INVOKESPECIAL, Names.OBJECT, "<init>", "()V", false);
         emit.loadSelf();
@@ -85,9 +87,9 @@ final class FrontPrologue extends MethodVisitor {
         mv.visitInsn(Opcodes.RETURN);
     }
 
-    private void call(Emitter emit, Label replica) {
+    private void writeForwarding(Emitter emit, Label originalCode) {
         loadReplicas(emit);
-        mv.visitJumpInsn(Opcodes.IFNULL, replica);
+        mv.visitJumpInsn(Opcodes.IFNULL, originalCode);
         gate.load(mv, type.name());
         loadReplicas(emit);
         mv.visitLdcInsn(method.name() + method.descriptor());
@@ -111,7 +113,10 @@ final class FrontPrologue extends MethodVisitor {
         super.visitTypeInsn(opcode, of);
     }
 
-    /** Detects {@code this(...)}: a call of the class's own constructor without a pending {@code new}. */
+    /**
+     * Detects {@code this(...)}: a call of the class's own constructor without a pending {@code new}. That constructor
+     * repeats the test, so it must be told that it continues a replica, or it would create a proxy.
+     */
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         if (name.equals("<init>") && owner.equals(type.name())) {

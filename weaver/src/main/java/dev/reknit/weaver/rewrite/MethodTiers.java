@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The modifier {@code synchronized} moves inside the attempts tier, so the monitor is held during an attempt and its
- * commit or rollback, but not between attempts.
+ * commit or rollback, but not between attempts. It goes to the locked tier if there is one, else to the state tier, and
+ * else to the body. The method that the outermost tier calls has the <i>inner</i> name; if that is a state tier, the
+ * body has the <i>innermost</i> name.
  */
 final class MethodTiers {
     private static final int FLAGS_KEPT_BY_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
@@ -41,7 +43,7 @@ final class MethodTiers {
     /**
      * Creates the tiers. A gate is null if the method does not have its tier.
      *
-     * @param loggingBodies as in {@link ClassRewriter#callLoggingBodies}
+     * @param loggingBodies returns the variant of a method's body that writes an undo log; null if it has none
      */
     MethodTiers(
             ClassPlan classPlan,
@@ -160,6 +162,7 @@ final class MethodTiers {
     /** Generates the code that calls the body within a scope. */
     private Emitter writeScope(MethodVisitor code, boolean hasMonitor) {
         Emitter emit = emitter(code);
+        // Only the plain body has the prologue by which a proxy forwards calls to its replicas.
         LoggingBody loggingBody = classPlan.replicas() == null ? loggingBodies.apply(model) : null;
         stateWrapper(emit, hasMonitor).write(owner(), Objects.requireNonNull(stateGate), bodyName(), loggingBody);
         return emit;
@@ -172,10 +175,9 @@ final class MethodTiers {
         if (method.isJournaled()) {
             return new JournalWrapper(emit, hasMonitor);
         }
+        boolean isDurableWithoutProxy = classPlan.durable() != null && classPlan.replicas() == null;
         // The sorts from ARRAY upward are the reference types.
-        boolean mayReturnState = classPlan.durable() != null
-                && classPlan.replicas() == null
-                && model.result().getSort() >= Type.ARRAY;
+        boolean mayReturnState = isDurableWithoutProxy && model.result().getSort() >= Type.ARRAY;
         return new CheckpointWrapper(emit, method.capturesArguments(), method.testsResult(), mayReturnState);
     }
 

@@ -65,37 +65,38 @@ abstract class StateWrapper {
     final void write(String owner, Constant gate, String inner, @Nullable LoggingBody scoped) {
         int log = scoped == null ? -1 : emit.local(1);
         int result = emit.local(2);
-        Label begun = new Label();
-        Label unlogged = new Label();
-        Label logged = new Label();
-        Label done = new Label();
+        Label tryStart = new Label();
+        Label plainCall = new Label();
+        Label afterLoggingCall = new Label();
+        Label afterPlainCall = new Label();
         Label handler = new Label();
+        // Each of the two calls is followed by its own return, which the protected ranges leave out.
         if (scoped != null) {
-            emit.protect(begun, logged, handler);
+            emit.protect(tryStart, afterLoggingCall, handler);
         }
-        emit.protect(scoped == null ? begun : unlogged, done, handler);
+        emit.protect(scoped == null ? tryStart : plainCall, afterPlainCall, handler);
 
         gate.load(code, owner);
         emit.loadSelf();
         open(scoped != null);
         code.visitVarInsn(Opcodes.ASTORE, opened);
-        code.visitLabel(begun);
+        code.visitLabel(tryStart);
         begin();
         if (scoped != null) {
             loadOpened();
             emit.callRuntime(type, "log", "()L" + Names.UNDO_LOG + ";");
             code.visitVarInsn(Opcodes.ASTORE, log);
             code.visitVarInsn(Opcodes.ALOAD, log);
-            code.visitJumpInsn(Opcodes.IFNULL, unlogged);
+            code.visitJumpInsn(Opcodes.IFNULL, plainCall);
             emit.callWithLog(scoped, log);
-            code.visitLabel(logged);
-            end(result);
-            code.visitLabel(unlogged);
+            code.visitLabel(afterLoggingCall);
+            reportSuccessAndReturn(result);
+            code.visitLabel(plainCall);
             emit.frame(List.of(type, Names.UNDO_LOG));
         }
         emit.callWithParameters(inner);
-        code.visitLabel(done);
-        end(result);
+        code.visitLabel(afterPlainCall);
+        reportSuccessAndReturn(result);
 
         code.visitLabel(handler);
         emit.frame(List.of(type), Names.THROWABLE);
@@ -107,7 +108,7 @@ abstract class StateWrapper {
         code.visitInsn(Opcodes.ATHROW);
     }
 
-    private void end(int result) {
+    private void reportSuccessAndReturn(int result) {
         emit.storeResult(result);
         succeeded(result);
         emit.returnResult(result);

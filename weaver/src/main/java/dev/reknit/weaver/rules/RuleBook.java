@@ -17,7 +17,10 @@ public final class RuleBook {
     /** The quick test of each rule, at the same index as in {@link #rules}. */
     private final List<NameTest> tests = new ArrayList<>();
 
+    /** The descriptor suffixes of the annotations that the rules also look for on superclasses. */
     private final List<byte[]> inheritedAnnotations;
+
+    /** Whether the supertypes of JDK classes must be read too, because a rule may select a method by one of them. */
     private boolean supertypesOfPlatform;
 
     private RuleBook(List<PointcutRule> rules) {
@@ -31,6 +34,7 @@ public final class RuleBook {
         }
     }
 
+    /** Creates the rules for JDK classes, all of whose supertypes are JDK classes too. */
     private RuleBook(List<PointcutRule> rules, List<NameTest> tests, List<byte[]> inheritedAnnotations) {
         this.rules = rules;
         this.inheritedAnnotations = inheritedAnnotations;
@@ -85,15 +89,15 @@ public final class RuleBook {
      */
     public RuleBook ofPlatform() {
         List<PointcutRule> explicit = new ArrayList<>();
-        List<NameTest> named = new ArrayList<>();
+        List<NameTest> explicitTests = new ArrayList<>();
         for (int i = 0; i < rules.size(); i++) {
             List<TypeNamePattern> packages =
                     PlatformNames.within(rules.get(i).pointcut().parse());
             if (!packages.isEmpty()) {
                 explicit.add(rules.get(i));
-                named.add(NameTest.both(names -> names.isInAny(packages), tests.get(i)));
+                explicitTests.add(NameTest.both(names -> names.isInAny(packages), tests.get(i)));
             }
         }
-        return explicit.isEmpty() ? EMPTY : new RuleBook(explicit, named, inheritedAnnotations);
+        return explicit.isEmpty() ? EMPTY : new RuleBook(explicit, explicitTests, inheritedAnnotations);
     }
 }

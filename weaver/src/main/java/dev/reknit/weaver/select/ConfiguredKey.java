@@ -22,7 +22,7 @@ record ConfiguredKey(Setting setting, Key key) {
                 && type.field(key.method())
                         .flatMap(each -> each.annotation(PolicyAnnotation.REDUNDANT.descriptor()))
                         .isPresent()) {
-            return;
+            return; // The key names a @Redundant field, not a method.
         }
         List<MethodModel> named = type.methods().stream()
                 .filter(each -> key.method().isEmpty() || each.name().equals(key.method()))
@@ -64,21 +64,27 @@ record ConfiguredKey(Setting setting, Key key) {
      * policy, and a class-level {@code enabled} key also applies to method annotations.
      */
     private boolean mayHavePolicy(ClassPlan plan, List<MethodModel> methods) {
-        PolicyAnnotation guard = Configured.guard(key.policy());
+        PolicyAnnotation policy = Configured.guard(key.policy());
+        if (policy == null || policy.tier() == PolicyAnnotation.Tier.QUALIFIER) {
+            return true; // Only keys of policies are checked here. A qualifier can be configured without an annotation.
+        }
+        boolean isOnClassOrInherited =
+                plan.type().annotation(policy.descriptor()).isPresent()
+                        || !"java/lang/Object".equals(plan.type().superName());
+        if (isOnClassOrInherited) {
+            return true;
+        }
         boolean ofClassAlone = key.method().isEmpty() && !key.attribute().equals(Key.ENABLED);
-        return guard == null
-                || guard.tier() == PolicyAnnotation.Tier.QUALIFIER
-                || plan.type().annotation(guard.descriptor()).isPresent()
-                || !"java/lang/Object".equals(plan.type().superName())
-                || plan.methods().stream()
-                        .filter(each -> methods.contains(each.method()))
-                        .flatMap(each -> each.applied().stream())
-                        .anyMatch(each ->
-                                each.guard() == guard && (!ofClassAlone || each.source() == Applied.Source.CLASS))
-                || !ofClassAlone
+        boolean isPlanned = plan.methods().stream()
+                .filter(each -> methods.contains(each.method()))
+                .flatMap(each -> each.applied().stream())
+                .anyMatch(each -> each.guard() == policy && (!ofClassAlone || each.source() == Applied.Source.CLASS));
+        // The plan omits some annotated methods, such as those with errors.
+        return isPlanned
+                || (!ofClassAlone
                         && methods.stream()
                                 .anyMatch(each ->
-                                        each.annotation(guard.descriptor()).isPresent());
+                                        each.annotation(policy.descriptor()).isPresent()));
     }
 
     private String spellingSuggestion(ClassModel type) {

@@ -48,24 +48,27 @@ record ConfiguredPolicy(
     Map<String, Value> validValues() {
         Map<String, Setting> overrides = overrides();
         Map<String, Value> values = new LinkedHashMap<>();
-        parseOverrides(overrides, (name, refused) -> {})
-                .forEach((name, value) -> values.put(name, value(value, overrides.get(name))));
+        putWithOrigins(parseOverrides(overrides, (name, refused) -> {}), overrides, values);
+        // The defaults are parsed against the annotation as the overrides have changed it.
         Map<String, Object> overridden = new LinkedHashMap<>();
         values.forEach((name, value) -> overridden.put(name, value.value()));
         Defaults defaults = defaults();
         try {
-            parseDefaults(defaults, applied.values().with(overridden))
-                    .forEach((name, value) ->
-                            values.put(name, value(value, defaults.settings().get(name))));
+            putWithOrigins(parseDefaults(defaults, applied.values().with(overridden)), defaults.settings(), values);
         } catch (SettingException refused) {
             // Only the overrides are returned.
         }
         return values;
     }
 
-    private static Value value(Object value, @Nullable Setting by) {
-        return new Value(
-                AnnotationValues.modelled(value), by == null ? "unit conversion" : by.origin() + " " + by.key());
+    /** A parsed value has no setting of its own if it only results from converting a duration to another unit. */
+    private static void putWithOrigins(
+            Map<String, Object> parsed, Map<String, Setting> byAttribute, Map<String, Value> into) {
+        parsed.forEach((name, value) -> {
+            Setting by = byAttribute.get(name);
+            String origin = by == null ? "unit conversion" : by.origin() + " " + by.key();
+            into.put(name, new Value(AnnotationValues.modelled(value), origin));
+        });
     }
 
     /** Reports the settings that cannot be parsed, and the errors of the annotation with the configured values. */

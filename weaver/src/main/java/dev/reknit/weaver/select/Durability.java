@@ -73,12 +73,12 @@ public final class Durability {
 
     /**
      * Makes the constructors throw if a class was refused as durable, since its objects would lack their stored state.
-     * A subclass that is generated at run time may be a proxy whose own state is never used. It is constructed, as
-     * after a build, and the gate of its superclass rejects its changes.
+     * A subclass that is generated at run time is exempt, since it may be a proxy whose own state is never used. A
+     * build never sees such a class either, and the gate of its superclass rejects its changes.
      */
     public static ClassPlan refusingConstruction(ClassPlan plan, ClassIndex index) {
         ClassModel type = plan.type();
-        List<String> errors = new ArrayList<>();
+        List<String> durabilityErrors = new ArrayList<>();
         for (Problem each : plan.problems()) {
             if (each.code() == WeaveCode.ANNOTATION_LEFT_TO_ASPECTJ) {
                 return plan; // AspectJ has woven the class, and this weaver leaves it unchanged.
@@ -86,11 +86,11 @@ public final class Durability {
             if (each.severity() == Problem.Severity.ERROR
                     && each.member().isEmpty()
                     && each.attribute().startsWith("Checkpointed")) {
-                errors.add(each.line());
+                durabilityErrors.add(each.line());
             }
         }
         boolean isNeverStored = type.local() || (type.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0;
-        if (plan.durable() != null || errors.isEmpty() || isNeverStored || isGeneratedSubclass(type, index)) {
+        if (plan.durable() != null || durabilityErrors.isEmpty() || isNeverStored || isGeneratedSubclass(type, index)) {
             return plan;
         }
         List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());
@@ -99,7 +99,7 @@ public final class Durability {
                 refused.add(new ClassPlan.RefusedMethod(
                         each,
                         type.binaryName() + " was not constructed, since its state would not be recovered: "
-                                + String.join("; ", errors)));
+                                + String.join("; ", durabilityErrors)));
             }
         }
         return new ClassPlan(
@@ -108,7 +108,7 @@ public final class Durability {
                 plan.fields(),
                 plan.problems(),
                 plan.rules(),
-                null,
+                /* durable= */ null,
                 refused,
                 plan.replicas(),
                 plan.journal());

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a method is woven. Policies form two tiers: the <i>attempts</i> tier decides whether and how often the body runs,
  * and the <i>state</i> tier rolls back or saves its changes. A <i>qualifier</i>, such as {@code @Classify}, only
- * modifies the policies of the attempts tier.
+ * modifies the policies of the attempts tier. The {@code guard()} of an {@link Applied} is its kind of annotation.
  *
  * @param applied the annotations that take effect, outermost policy first
  * @param deferred whether its result is lazy, such as a publisher, and is guarded when it runs
@@ -63,7 +63,7 @@ public record MethodPlan(
     /**
      * Returns whether a call that succeeds on its first attempt runs without involving any policy of the attempts tier.
      */
-    public boolean isQuiet() {
+    public boolean hasNoAdmissions() {
         return slots() == 0;
     }
 
@@ -78,13 +78,18 @@ public record MethodPlan(
                 slots++;
             }
         }
+        // These need the runtime before or after a successful attempt, even if no policy has an admission.
         if (deferred || readsOnce || mayMarkCallers()) {
             slots = Math.max(slots, 1);
         }
         return Math.min(slots, Way.SLOTS);
     }
 
-    /** Returns whether a call may have to mark the enclosing calls, so that they do not repeat it. */
+    /**
+     * Returns whether a call may have to mark the enclosing calls, so that they do not repeat it. Unlike
+     * {@link #forbidsRepeats}, this includes the class's {@code @Idempotent(false)}, and a classifier, which decides
+     * for each call. Those two do not give a method an attempts tier on their own.
+     */
     private boolean mayMarkCallers() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
         return declared == null
@@ -111,8 +116,8 @@ public record MethodPlan(
     /** Whether a policy looks at the result. */
     public boolean testsResult() {
         return classifiesResults()
-                || isGiven(PolicyAnnotation.RETRY, "on")
-                || isGiven(PolicyAnnotation.REDUNDANT, "accept");
+                || hasText(PolicyAnnotation.RETRY, "on")
+                || hasText(PolicyAnnotation.REDUNDANT, "accept");
     }
 
     /** Returns whether the admissions get the result, so that the runtime can classify it. */
@@ -129,7 +134,7 @@ public record MethodPlan(
     }
 
     /** Whether the call may be skipped or run under a lock, which requires a separate method for the body. */
-    public boolean isExclusive() {
+    public boolean mayBeSkipped() {
         return values(PolicyAnnotation.LOCKED) != null
                 || values(PolicyAnnotation.LEADER_ONLY) != null
                 || values(PolicyAnnotation.BACKED_UP) != null
@@ -175,7 +180,7 @@ public record MethodPlan(
         return false;
     }
 
-    private boolean isGiven(PolicyAnnotation guard, String attribute) {
+    private boolean hasText(PolicyAnnotation guard, String attribute) {
         AnnotationValues values = values(guard);
         return values != null && !values.text(attribute).isEmpty();
     }

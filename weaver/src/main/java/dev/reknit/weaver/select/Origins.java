@@ -70,8 +70,8 @@ final class Origins {
         return found == null ? null : applied(guard, found, /* isOnMethod= */ false);
     }
 
-    /** Returns the policies that a lambda gets from its functional interface. */
-    List<Applied> find(ClassModel.Lambda lambda) {
+    /** Returns the call policies that a lambda gets from its functional interface. It has no state to checkpoint. */
+    List<Applied> findForLambda(ClassModel.Lambda lambda) {
         List<Applied> applied = new ArrayList<>();
         ClassModel functionalInterface = index.annotated(lambda.type()).orElse(null);
         Declarations of = functionalInterface == null ? null : new Declarations(functionalInterface, index);
@@ -94,6 +94,8 @@ final class Origins {
 
     /**
      * Describes the supertype or composed annotation that an annotation comes from; null if it is declared directly.
+     * The forms are {@code a.Base}, {@code a.Base.run()} and {@code @a.Composed}; either of the first two may precede
+     * the third, with a space. {@link #isFromInterfaceOrComposed} parses them.
      */
     private @Nullable String origin(Declarations.Found found, boolean isOnMethod) {
         StringBuilder origin = new StringBuilder();
@@ -116,10 +118,10 @@ final class Origins {
     boolean isFromInterfaceOrComposed(Applied applied) {
         String from = applied.inheritedFrom();
         if (from != null && from.endsWith(RESILIENT)) {
-            // Its parts count as written in its place.
+            // @Resilient does not count as composed: its policies are treated as if they were written in its place.
             from = from.equals(RESILIENT) ? null : from.substring(0, from.indexOf(' ' + RESILIENT));
         }
-        // As origin() formats it, an @ denotes a composed annotation, and a parenthesis denotes a method.
+        // An @ denotes a composed annotation, and a parenthesis denotes a method.
         return from != null
                 && (from.indexOf('@') >= 0
                         || from.indexOf('(') >= 0

@@ -51,7 +51,7 @@ final class QualifierLookup {
         }
 
         /** Returns whether a SQL or gRPC call is idempotent only by default. */
-        boolean isAssumedIdempotent() {
+        boolean isUndeclaredSqlOrGrpc() {
             return !isDeclared() && !has(HTTP_FAILURES) && (has(SQL_FAILURES) || has(GRPC_FAILURES));
         }
 

@@ -78,7 +78,7 @@ public final class Selection {
     /** The class's {@code @Checkpointed}; null if it has none, or that annotation has an error. */
     private @Nullable Applied durable;
     /** The policy that {@link #durable} implies for each method; null if {@code durable} is null. */
-    private @Nullable Applied checkpointed;
+    private @Nullable Applied impliedPolicy;
     /** The class's {@code @Redundant}; null if it has none, that annotation has an error, or it is not durable. */
     private @Nullable Applied replicas;
     /**
@@ -167,7 +167,7 @@ public final class Selection {
         problems.addAll(found.all());
         if (!found.hasErrors()) {
             durable = classPolicy;
-            checkpointed = Durability.ofMethods(classPolicy);
+            impliedPolicy = Durability.ofMethods(classPolicy);
         }
     }
 
@@ -272,11 +272,15 @@ public final class Selection {
     }
 
     private void selectMethod(MethodModel method) {
-        if (!isDeclared(method) || refuseIfInvalidOverride(method)) {
+        if (!isDeclared(method)) {
+            return;
+        }
+        boolean isRefused = refuseIfInvalidOverride(method);
+        if (isRefused) {
             return;
         }
         Problems ofRules = new Problems();
-        List<Applied> applied = lookup.policiesOf(method, checkpointed, ofRules);
+        List<Applied> applied = lookup.policiesOf(method, impliedPolicy, ofRules);
         if (PolicyLookup.hasBody(method) && !promisesDurabilityOrAtomicity(new MethodPlan(method, applied))) {
             // Warn if the method overrides a journaled or atomic method, and so loses a guarantee that it should keep.
             problems.addAll(unapplied.ofOverriddenMethod(method));
@@ -284,8 +288,8 @@ public final class Selection {
         if (method.isSuspend()) {
             applied = withoutState(method, applied);
         }
-        if (!applied.isEmpty() && checkWeavable(method, applied)) {
-            addMethod(method, applied, ofRules);
+        if (!applied.isEmpty()) {
+            addIfWeavable(method, applied, ofRules);
         }
     }
 
@@ -322,13 +326,14 @@ public final class Selection {
         return PolicyLookup.withoutUnusedQualifiers(method, rest);
     }
 
-    /** Returns whether a method can be woven at all; if not, reports its policies as inapplicable. */
-    private boolean checkWeavable(MethodModel method, List<Applied> applied) {
+    /** Adds a method if it can be woven at all; otherwise reports its policies as inapplicable. */
+    private void addIfWeavable(MethodModel method, List<Applied> applied, Problems ofRules) {
         Optional<String> reason = Refusals.reason(type, method, index);
         if (reason.isPresent()) {
             problems.addAll(unapplied.ofMethod(method, applied, reason.get()));
+        } else {
+            addMethod(method, applied, ofRules);
         }
-        return reason.isEmpty();
     }
 
     /**
@@ -340,24 +345,25 @@ public final class Selection {
      */
     private void addMethod(MethodModel method, List<Applied> applied, Problems ofRules) {
         List<Problem> ofMethod = new ArrayList<>(ofRules.all());
-        boolean canWeave = !ofRules.hasErrors();
+        boolean canGuard = !ofRules.hasErrors();
         List<Applied> valid = new ArrayList<>();
         for (Applied each : applied) {
             // No further problem is added for this case: validate() reports a missing @Checkpointed on the class, and
             // selectDurability() has reported an invalid one.
             boolean lacksDurableClass = each.guard() == PolicyAnnotation.JOURNALED && durable == null;
-            if (validate(method, each, ofMethod) && !lacksDurableClass) {
+            boolean isValid = validate(method, each, ofMethod);
+            if (isValid && !lacksDurableClass) {
                 valid.add(each);
             } else if (!origins.isFromInterfaceOrComposed(each)) {
-                canWeave = false;
+                canGuard = false;
             }
         }
         problems.addAll(ofMethod);
         List<Applied> active = PolicyLookup.withoutUnusedQualifiers(method, valid);
-        if (canWeave && !active.isEmpty()) {
+        if (canGuard && !active.isEmpty()) {
             warnOfCallerLookups(method, active.get(0));
             methods.add(planMethod(method, active));
-        } else if (!canWeave && mustNotRunUnguarded(new MethodPlan(method, applied)) && PolicyLookup.hasBody(method)) {
+        } else if (!canGuard && mustNotRunUnguarded(new MethodPlan(method, applied)) && PolicyLookup.hasBody(method)) {
             refused.add(Durability.refused(type, method, reasonForRefusal(ofMethod)));
         }
     }
@@ -454,7 +460,7 @@ public final class Selection {
     /** Guards lambdas, whose bodies are synthetic methods of the enclosing class. */
     private void selectLambdas() {
         for (ClassModel.Lambda each : type.lambdas()) {
-            List<Applied> applied = origins.find(each);
+            List<Applied> applied = origins.findForLambda(each);
             if (!applied.isEmpty()) {
                 selectLambda(each, applied);
             }
@@ -469,8 +475,8 @@ public final class Selection {
         if (body == null || applied.get(0).guard().isRecorded()) {
             problems.addAll(
                     unapplied.ofLambda(lambda, applied.get(0), lambda.body().name()));
-        } else if (checkWeavable(body, applied)) {
-            addMethod(body, applied, /* ofRules= */ new Problems());
+        } else {
+            addIfWeavable(body, applied, /* ofRules= */ new Problems());
         }
     }
 

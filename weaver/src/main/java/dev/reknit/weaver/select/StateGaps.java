@@ -81,7 +81,7 @@ final class StateGaps {
     }
 
     private void checkDeferredWork() {
-        if (DeferredWork.isReturnedBy(methodPlan.method(), subject.index()) && changesState()) {
+        if (DeferredWork.returnsTask(methodPlan.method(), subject.index()) && changesState()) {
             problems.warning(
                     WeaveCode.METHOD_DEFERS_WORK,
                     subject,
@@ -107,6 +107,7 @@ final class StateGaps {
 
     /** Warns if {@code rollBackFailedResult} is missing where it matters, or is set where it has no effect. */
     private void checkFailedResult() {
+        // An annotation on the class is never reported as useless, because it may matter for other methods.
         if (!statePolicy.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
             if (fallsBackWithoutRepeating() && mayFailResult() && changesState()) {
                 problems.warning(
@@ -127,6 +128,7 @@ final class StateGaps {
         }
     }
 
+    /** Returns whether a failed result goes straight to the fallback, with no further attempt or alternate. */
     private boolean fallsBackWithoutRepeating() {
         return methodPlan.applied(PolicyAnnotation.FALLBACK) != null
                 && methodPlan.applied(PolicyAnnotation.RETRY) == null
@@ -195,7 +197,7 @@ final class StateGaps {
         for (Located each : subject.hierarchy().methods(name)) {
             MethodModel alternate = each.method();
             if (!Arrays.equals(alternate.parameters(), methodPlan.method().parameters())) {
-                continue;
+                continue; // This is only an overload of the alternate.
             }
             String gap = describeGap(alternate);
             if (!gap.isEmpty() && writes.changesState(each.owner(), alternate)) {
@@ -213,7 +215,8 @@ final class StateGaps {
 
     /**
      * Returns whether an alternate commits before its result is tested, and does not declare what happens to a failed
-     * result. No scope encloses an atomic alternate, or an annotated alternate of an atomic method.
+     * result. That takes an annotated alternate, and {@code @Atomic} on either of the two methods; in all other cases,
+     * the scope of this method encloses the alternate.
      */
     private boolean commitsByItself(MethodModel alternate) {
         boolean hasNoEnclosingScope = methodPlan.isAtomic()

@@ -82,7 +82,7 @@ final class UnappliedAnnotations {
                     index.find(implemented).map(ClassModel::methods).orElse(List.of())) {
                 MethodModel.Call body = new MethodModel.Call(type.name(), each.name(), each.descriptor(), null);
                 ClassModel.Lambda adapter = new ClassModel.Lambda(implemented, each.name(), each.descriptor(), body);
-                List<Applied> applied = each.has(Opcodes.ACC_ABSTRACT) ? origins.find(adapter) : List.of();
+                List<Applied> applied = each.has(Opcodes.ACC_ABSTRACT) ? origins.findForLambda(adapter) : List.of();
                 if (!applied.isEmpty()) {
                     problems.addAll(ofLambda(adapter, applied.get(0), "a function"));
                 }

@@ -89,7 +89,7 @@ final class UndeclaredIdempotency {
                     "has no request among its arguments or in its result, so a search of its code would decide whether"
                             + " a call is repeated; add @Idempotent if executing the request twice is safe, as for a GET,"
                             + " and otherwise @Idempotent(false)");
-        } else if (repeatingPolicy(method) != null && qualifiers.isAssumedIdempotent()) {
+        } else if (repeatingPolicy(method) != null && qualifiers.isUndeclaredSqlOrGrpc()) {
             problems.warning(
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     subject(method, classify.values()),
@@ -143,7 +143,7 @@ final class UndeclaredIdempotency {
         Applied retry = method.applied(PolicyAnnotation.RETRY);
         if (retry != null) {
             boolean isOnClass = retry.source() == Applied.Source.CLASS;
-            checkClassifier(method.method(), retry.values(), isOnClass, lookup.ofPlan(method));
+            warnIfUnclassified(method.method(), retry.values(), isOnClass, lookup.ofPlan(method));
         }
     }
 
@@ -153,16 +153,15 @@ final class UndeclaredIdempotency {
             Declarations.Found retry =
                     each.has(Opcodes.ACC_ABSTRACT) ? lookup.find(type, each, PolicyAnnotation.RETRY) : null;
             if (retry != null) {
-                checkClassifier(
-                        each,
-                        new AnnotationValues(Retry.class, retry.annotation()),
-                        /* isOnClass= */ retry.on() == null,
-                        lookup.ofDeclaration(type, each));
+                boolean isOnClass = retry.on() == null; // on() is the method that has the annotation.
+                AnnotationValues values = new AnnotationValues(Retry.class, retry.annotation());
+                warnIfUnclassified(each, values, isOnClass, lookup.ofDeclaration(type, each));
             }
         }
     }
 
-    private void checkClassifier(MethodModel method, AnnotationValues retry, boolean isOnClass, Qualifiers qualifiers) {
+    private void warnIfUnclassified(
+            MethodModel method, AnnotationValues retry, boolean isOnClass, Qualifiers qualifiers) {
         // A retry has presets if it stands for a part of @Resilient.
         if (retry.written().presets() == null || (isOnClass && hasWarnedOfClass)) {
             return;
@@ -196,22 +195,22 @@ final class UndeclaredIdempotency {
             return;
         }
         List<String> unreadable = new ArrayList<>();
-        List<String> assumed = new ArrayList<>();
+        List<String> sqlOrGrpc = new ArrayList<>();
         for (MethodModel each : methods(poolInterface)) {
             if (each.annotation(PROBE).isEmpty()) {
                 Qualifiers qualifiers = lookup.ofPoolMethod(pool.field(), poolInterface, each);
                 if (hasUnreadableRequest(each, qualifiers)) {
                     unreadable.add(each.display());
-                } else if (qualifiers.isAssumedIdempotent()) {
-                    assumed.add(each.display());
+                } else if (qualifiers.isUndeclaredSqlOrGrpc()) {
+                    sqlOrGrpc.add(each.display());
                 }
             }
         }
-        if (!assumed.isEmpty()) {
+        if (!sqlOrGrpc.isEmpty()) {
             problems.warning(
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     new Subject(type, null, pool.field(), pool.applied().values(), index),
-                    "repeats " + String.join(", ", assumed)
+                    "repeats " + String.join(", ", sqlOrGrpc)
                             + " on another member even if only the reply is missing; add @Idempotent to the field or to each"
                             + " such method if executing the call twice is safe, and otherwise @Idempotent(false)");
         }

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class Accesses {
     private final ClassIndex index;
     /** The field references of each class, until {@link #finish} resolves them. */
-    private final Map<String, List<MemberReference>> named = new TreeMap<>();
+    private final Map<String, List<MemberReference>> pendingReferences = new TreeMap<>();
 
     /** The field names for which {@link #mayBeWrittenIndirectly} holds. */
-    private final Set<String> namesUsedByHandles = new HashSet<>();
+    private final Set<String> indirectlyWrittenNames = new HashSet<>();
     /** For each class, another class that is already woven and calls its write barrier. */
     private final Map<String, String> wovenAccessors = new ConcurrentHashMap<>();
 
@@ -45,35 +45,36 @@ final class Accesses {
 
     /** Adds a class of the build, whether or not it will be woven. */
     void add(String name, RawClassFile pool, byte[] classFile) {
-        named.computeIfAbsent(name, none -> new ArrayList<>()).addAll(nonPlatformFields(pool));
+        pendingReferences.computeIfAbsent(name, none -> new ArrayList<>()).addAll(nonPlatformFields(pool));
         if (FieldChoice.mayWriteIndirectly(classFile)) {
-            namesUsedByHandles.addAll(pool.strings());
+            indirectlyWrittenNames.addAll(pool.strings());
         }
         for (MemberReference each : pool.methods()) {
             if (each.name().equals(Names.TOUCH) && !each.owner().equals(name)) {
-                // The barrier's first parameter is the class that declares the field.
-                wovenAccessors.put(
-                        each.descriptor().substring(2, each.descriptor().indexOf(';')), name);
+                // The descriptor begins with "(L", and then the class that declares the field.
+                String declaring =
+                        each.descriptor().substring(2, each.descriptor().indexOf(';'));
+                wovenAccessors.put(declaring, name);
             }
         }
     }
 
     /** Resolves the field references. Call this after all classes were added. */
     void finish() {
-        named.forEach((name, references) -> {
-            namesUsedByHandles.addAll(unresolvedNames(references));
+        pendingReferences.forEach((name, references) -> {
+            indirectlyWrittenNames.addAll(unresolvedNames(references));
             Map<MemberReference, MemberReference> foreignFields = foreignFields(name, references);
             byte[] classFile = foreignFields.isEmpty() ? null : index.tryRead(name);
             if (classFile != null) {
                 addUses(name, new FieldUses(index, foreignFields).in(classFile));
             }
         });
-        named.clear();
+        pendingReferences.clear();
         isFinished = true;
     }
 
     private void addUses(String name, FieldUses uses) {
-        namesUsedByHandles.addAll(uses.byHandles());
+        indirectlyWrittenNames.addAll(uses.byHandles());
         if (!uses.found().isEmpty()) {
             byAccessor.put(name, uses.found());
             uses.found()
@@ -83,6 +84,7 @@ final class Accesses {
         }
     }
 
+    /** Returns the names of the fields whose declaration is not found. Any field of such a name may be meant. */
     private Set<String> unresolvedNames(List<MemberReference> references) {
         return references.stream()
                 .filter(each -> resolve(each) == null)
@@ -147,7 +149,7 @@ final class Accesses {
      * unresolved.
      */
     boolean mayBeWrittenIndirectly(String field) {
-        return namesUsedByHandles.contains(field);
+        return indirectlyWrittenNames.contains(field);
     }
 
     /** Returns the classes, other than the declaring one, that write a field or read a mutable value from it. */
@@ -178,9 +180,9 @@ final class Accesses {
     }
 
     private static List<MemberReference> nonPlatformFields(RawClassFile pool) {
-        List<MemberReference> named = new ArrayList<>(pool.fields());
-        named.removeIf(each -> RawClassFile.isPlatform(each.owner()));
-        return named;
+        List<MemberReference> fields = new ArrayList<>(pool.fields());
+        fields.removeIf(each -> RawClassFile.isPlatform(each.owner()));
+        return fields;
     }
 
     /** Returns whether no access to another class's package-private or protected field was found. */

@@ -73,11 +73,13 @@ final class BarrierEmitter {
         call(accessibleOwner, Names.TOUCH, "L" + declaring + ";");
     }
 
+    /** Reports the target of a write to an unlogged field, such as a public one. */
     void beforeUnloggedWrite(int valueSlots) {
         copyTargetToTop(valueSlots);
         call(Names.OPEN_FIELDS, "writing", OBJECT);
     }
 
+    /** Has the target copied before a write to a state field that a class outside the nest declares. */
     void beforeWriteOutsideNest(int valueSlots) {
         copyTargetToTop(valueSlots);
         new TouchBarriers(code, log).writing();
@@ -113,6 +115,7 @@ final class BarrierEmitter {
         call(Names.OPEN_FIELDS, "reading", OBJECT + OBJECT);
     }
 
+    /** Reports that the code reads a cursor, such as an iterator, through which it may write to a hidden object. */
     void beforeCursorRead() {
         new TouchBarriers(code, log).usingCursor();
         hasBarriers = true;
@@ -183,7 +186,7 @@ final class BarrierEmitter {
         hasBarriers = true;
     }
 
-    /** Reports the untracked object on top of the stack as new. */
+    /** Reports the untracked object on top of the stack as new. This only spares a copy, so it counts as no barrier. */
     void afterUntrackedCreation() {
         new TouchBarriers(code, log).created();
     }

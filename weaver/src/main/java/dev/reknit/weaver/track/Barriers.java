@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object that the running method has created needs no barrier. Every rollback scope that is open now was already
  * open when the object was created, so the object is unreachable after any of these scopes rolls back.
- * {@link Operands} finds such objects by simulating the operand stack; {@code operand(n)} is the value {@code n} slots
- * below its top. Only the original instructions, which go to {@code super}, pass through that simulation.
+ * {@link Operands} finds such objects by simulating the operand stack; {@code operand(n)} is the kind of the value
+ * {@code n} slots below its top. A new object is {@code FRESH} while it stays on the stack, and {@code OWN} once a
+ * local variable has held it. Only the original instructions, which go to {@code super}, pass through that simulation.
  */
 final class Barriers extends Operands {
     private final TrackedNest nest;
@@ -43,7 +44,7 @@ final class Barriers extends Operands {
     private final Construction construction;
 
     /** Whether the previous call returned a collector that creates its collection, as in {@code collect(toList())}. */
-    private boolean hasNewCollector;
+    private boolean followsNewCollector;
 
     /**
      * The method that gets barriers.
@@ -136,8 +137,8 @@ final class Barriers extends Operands {
         if (touchRules.isCursor(descriptor)) {
             emit.beforeCursorRead();
         }
-        boolean isUnloggedMutable = openFields.isUsed(Opcodes.GETFIELD, owner, name, descriptor);
-        if (isUnloggedMutable && mayPreexist(operand(0))) {
+        boolean readsUnloggedMutable = openFields.mayChangeUnlogged(Opcodes.GETFIELD, owner, name, descriptor);
+        if (readsUnloggedMutable && isReportable(operand(0))) {
             emit.beforeUnloggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterUnloggedRead();
@@ -149,6 +150,7 @@ final class Barriers extends Operands {
         }
     }
 
+    /** Returns whether a field is logged, but only the runtime can tell whether its value is tracked. */
     private boolean isLoggedAndMayHoldUntracked(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         return declaring != null && declaring.uncertain().contains(name);
@@ -168,19 +170,19 @@ final class Barriers extends Operands {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         if (declaring != null) {
             beforeLoggedWrite(declaring, owner, declaring.loggedField(name, descriptor), valueSlots);
-        } else if (openFields.isUsed(Opcodes.PUTFIELD, owner, name, descriptor)) {
-            if (mayPreexist(operand(valueSlots))) {
+        } else if (openFields.mayChangeUnlogged(Opcodes.PUTFIELD, owner, name, descriptor)) {
+            if (isReportable(operand(valueSlots))) {
                 emit.beforeUnloggedWrite(valueSlots);
             }
         } else if (touchRules.isEnabled()
                 && openFields.isStateOutsideNest(owner, name, descriptor)
-                && mayPreexist(operand(valueSlots))) {
+                && isReportable(operand(valueSlots))) {
             emit.beforeWriteOutsideNest(valueSlots);
         }
     }
 
     private void beforeLoggedWrite(TrackedClass declaring, String owner, @Nullable FieldModel field, int valueSlots) {
-        if (field != null && !field.isFinal() && mayPreexist(operand(valueSlots))) {
+        if (field != null && !field.isFinal() && isReportable(operand(valueSlots))) {
             // A declaring class in another nest may be inaccessible, so the barrier is then called through the owner
             // that the instruction names, which inherits the field.
             String accessibleOwner = nest.find(declaring.name()) == null ? owner : declaring.name();
@@ -188,8 +190,12 @@ final class Barriers extends Operands {
         }
     }
 
-    /** Returns whether an operand is certainly initialized, and is not known to have been created by this method. */
-    private boolean mayPreexist(Kind object) {
+    /**
+     * Returns whether a barrier that receives the target of a field access is needed and legal. The target must not be
+     * new, nor possibly an uninitialized {@code this}. Barriers that receive only a value or an array test for new
+     * objects alone.
+     */
+    private boolean isReportable(Kind object) {
         return !isNew(object) && (object != Kind.UNKNOWN || construction.isComplete());
     }
 
@@ -259,10 +265,10 @@ final class Barriers extends Operands {
         int argumentSlots = StackEffects.argumentSlots(descriptor);
         touchOperands(opcode, owner, name, descriptor, operand(argumentSlots));
         // A new untracked object is reported after the call, but only the stack before the call shows that it is new.
-        boolean creates = touchRules.isEnabled() && createsUntracked(owner, name, argumentSlots);
-        hasNewCollector = returnsNewCollector(owner, name);
+        boolean reportsCreation = touchRules.isEnabled() && createsUntracked(owner, name, argumentSlots);
+        followsNewCollector = returnsNewCollector(owner, name);
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
-        if (creates) {
+        if (reportsCreation) {
             emit.afterUntrackedCreation();
         }
     }
@@ -315,7 +321,7 @@ final class Barriers extends Operands {
         if (owner.equals("java/nio/ByteBuffer")) {
             return name.startsWith("as") || name.equals("allocate");
         }
-        return hasNewCollector && owner.equals("java/util/stream/Stream") && name.equals("collect");
+        return followsNewCollector && owner.equals("java/util/stream/Stream") && name.equals("collect");
     }
 
     private static boolean returnsNewCollector(String owner, String name) {

@@ -12,7 +12,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Rewrites the assignments of saved fields in a constructor, for {@link ConstructorValues}: a {@code new Object()}
- * becomes a lock object that can be saved, and comparators and clocks are named after their field.
+ * becomes a lock object that can be saved, and comparators and clocks are <i>named</i> after their field. The code of
+ * such a value, often a lambda, cannot be saved. So the runtime saves the name of the field, and takes the value from
+ * that field's initializer at recovery.
  */
 final class ConstructorFields extends MethodVisitor {
     private static final String VALUES = Type.getInternalName(ConstructorValues.class);
@@ -20,43 +22,45 @@ final class ConstructorFields extends MethodVisitor {
             List.of("Ljava/util/Comparator;", "Ljava/time/Clock;", "Ljava/time/InstantSource;");
 
     private final SavedClass saved;
-    private final Set<String> named;
+    private final Set<String> namedFields;
 
     /** Whether the last instruction has constructed a plain object. */
-    private boolean isMonitor;
+    private boolean followsNewObject;
 
     /** Whether a {@code new Object} has been seen whose constructor call is still to come. */
-    private boolean createsObject;
+    private boolean isObjectPending;
 
     /** Whether the current expression has passed a comparator or clock to a constructor or factory. */
-    private boolean holdsNamed;
+    private boolean mayHoldComparatorOrClock;
 
     /**
      * Creates the visitor. Whenever the visitor names a comparator or clock after a field, it adds that field to
-     * {@code named}.
+     * {@code namedFields}.
      */
-    ConstructorFields(MethodVisitor next, SavedClass saved, Set<String> named) {
+    ConstructorFields(MethodVisitor next, SavedClass saved, Set<String> namedFields) {
         super(OpenedClassReader.ASM_API, next);
         this.saved = saved;
-        this.named = named;
+        this.namedFields = namedFields;
     }
 
     @Override
     public void visitTypeInsn(int opcode, String type) {
-        createsObject |= opcode == Opcodes.NEW && type.equals(Names.OBJECT);
+        isObjectPending |= opcode == Opcodes.NEW && type.equals(Names.OBJECT);
         super.visitTypeInsn(opcode, type);
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         boolean constructs = name.equals("<init>");
-        isMonitor = constructs && createsObject && owner.equals(Names.OBJECT);
-        createsObject &= !isMonitor;
+        followsNewObject = constructs && isObjectPending && owner.equals(Names.OBJECT);
+        if (followsNewObject) {
+            isObjectPending = false;
+        }
         if (constructs || opcode == Opcodes.INVOKESTATIC) {
+            // Comparator and java.time only derive such values, and a field of their types is named anyway.
+            boolean mayBuildContainer = !owner.equals("java/util/Comparator") && !owner.startsWith("java/time/");
             for (String each : COMPARATOR_AND_CLOCK_TYPES) {
-                holdsNamed |= descriptor.contains(each)
-                        && !owner.equals("java/util/Comparator")
-                        && !owner.startsWith("java/time/");
+                mayHoldComparatorOrClock |= mayBuildContainer && descriptor.contains(each);
             }
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
@@ -64,13 +68,13 @@ final class ConstructorFields extends MethodVisitor {
 
     @Override
     public void visitVarInsn(int opcode, int local) {
-        isMonitor = false;
+        followsNewObject = false;
         super.visitVarInsn(opcode, local);
     }
 
     @Override
     public void visitLabel(Label label) {
-        isMonitor = false;
+        followsNewObject = false;
         super.visitLabel(label);
     }
 
@@ -84,9 +88,9 @@ final class ConstructorFields extends MethodVisitor {
                     && (isSaved(name) || COMPARATOR_AND_CLOCK_TYPES.contains(descriptor))) {
                 prepare(name, descriptor);
             }
-            holdsNamed = false;
+            mayHoldComparatorOrClock = false;
         }
-        isMonitor = false;
+        followsNewObject = false;
         super.visitFieldInsn(opcode, owner, name, descriptor);
     }
 
@@ -99,12 +103,13 @@ final class ConstructorFields extends MethodVisitor {
         return false;
     }
 
+    /** Replaces or reports the value on top of the stack, which a field is about to get. */
     private void prepare(String field, String descriptor) {
-        if (isMonitor) {
+        if (followsNewObject) {
             super.visitInsn(Opcodes.POP);
             super.visitMethodInsn(Opcodes.INVOKESTATIC, VALUES, "monitor", "()Ljava/lang/Object;", false);
-        } else if (holdsNamed || COMPARATOR_AND_CLOCK_TYPES.contains(descriptor)) {
-            named.add(field);
+        } else if (mayHoldComparatorOrClock || COMPARATOR_AND_CLOCK_TYPES.contains(descriptor)) {
+            namedFields.add(field);
             super.visitInsn(Opcodes.DUP);
             super.visitLdcInsn(Type.getObjectType(saved.name()));
             super.visitLdcInsn(field);
@@ -119,6 +124,6 @@ final class ConstructorFields extends MethodVisitor {
 
     @Override
     public void visitMaxs(int maxStack, int maxLocals) {
-        super.visitMaxs(named.isEmpty() ? maxStack : maxStack + 3, maxLocals);
+        super.visitMaxs(namedFields.isEmpty() ? maxStack : maxStack + 3, maxLocals);
     }
 }

@@ -20,7 +20,7 @@ final class Decisions {
     /** For each class, the number of other nests for which it needs barriers. */
     private final Map<String, Integer> foreignNestCounts = new HashMap<>();
 
-    /** For each class that is woven with barriers, its final nest description. */
+    /** For each class that is woven with barriers, its nest and the fields of other nests that it accesses. */
     private final Map<String, TrackedNest> wovenWith = new HashMap<>();
 
     /** The classes that must read the time and random values through the journal. */
@@ -41,7 +41,7 @@ final class Decisions {
         return leftUntracked.contains(name);
     }
 
-    /** Returns the tracked nest of a class; null if the class is undecided or untracked. */
+    /** Returns the tracked nest of a class, without the fields of other nests; null if it is undecided or untracked. */
     synchronized @Nullable TrackedNest nest(String name) {
         return nests.get(name);
     }
@@ -90,24 +90,24 @@ final class Decisions {
         return foreignNestCounts.getOrDefault(name, 0);
     }
 
-    /** Returns the nest description with which a class was woven, or null. */
+    /** Returns the nest with which a class was woven, or null. */
     synchronized @Nullable TrackedNest wovenWith(String name) {
         return wovenWith.get(name);
     }
 
     /**
-     * Records the final nest description with which a class is woven.
+     * Records the nest with which a class is woven, which is final.
      *
-     * @param own whether the class belongs to the tracked nest, rather than only having barriers for other nests
-     * @param knownCount the result of {@link #foreignNestCount} from which the description was computed
-     * @return false, without any change, if that result has grown since the description was computed
+     * @param isTrackedItself false if the class only has barriers for other nests
+     * @param knownCount the result of {@link #foreignNestCount} from which {@code nest} was computed
+     * @return false, without any change, if that result has grown since then
      */
-    synchronized boolean recordWovenWith(String name, TrackedNest nest, boolean own, int knownCount) {
+    synchronized boolean recordWovenWith(String name, TrackedNest nest, boolean isTrackedItself, int knownCount) {
         if (foreignNestCount(name) != knownCount) {
             return false;
         }
         wovenWith.put(name, nest);
-        if (!own) {
+        if (!isTrackedItself) {
             leftUntracked.add(name);
         }
         return true;

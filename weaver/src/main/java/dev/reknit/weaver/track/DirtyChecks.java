@@ -36,7 +36,7 @@ final class DirtyChecks extends Operands {
     private final OpenFields openFields;
     private final TrackedNest nest;
     private final ClassModel type;
-    private final Code code;
+    private final Code codeKind;
     private final boolean hasUnloggedArrayWrites;
     private final boolean writesArrays;
     private final Construction construction;
@@ -57,22 +57,22 @@ final class DirtyChecks extends Operands {
     DirtyChecks(
             MethodVisitor next,
             OpenFields openFields,
-            Code code,
+            Code codeKind,
             boolean hasUnloggedArrayWrites,
             boolean writesArrays) {
-        super(next, openFields.type().version(), code == Code.CONSTRUCTOR);
+        super(next, openFields.type().version(), codeKind == Code.CONSTRUCTOR);
         this.openFields = openFields;
         this.nest = openFields.nest();
         this.type = openFields.type();
-        this.code = code;
+        this.codeKind = codeKind;
         this.hasUnloggedArrayWrites = hasUnloggedArrayWrites;
         this.writesArrays = writesArrays;
-        this.construction = new Construction(code == Code.CONSTRUCTOR);
+        this.construction = new Construction(codeKind == Code.CONSTRUCTOR);
     }
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        if (code != Code.IN_SCOPES && openFields.isUsedOutsideNest(opcode, owner, name, descriptor)) {
+        if (codeKind != Code.IN_SCOPES && openFields.mayChangeUnloggedOutsideNest(opcode, owner, name, descriptor)) {
             accessOpenField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
             writeField(owner, name, descriptor);
@@ -112,7 +112,7 @@ final class DirtyChecks extends Operands {
         putAndKeep(owner, name, descriptor);
         boolean isCopiedField = declaring.loggedField(name, descriptor) == null;
         // A constructor, and a write to a copied field, may use this same code within a scope.
-        boolean mayRunInScope = code == Code.CONSTRUCTOR || isCopiedField;
+        boolean mayRunInScope = codeKind == Code.CONSTRUCTOR || isCopiedField;
         // If this argument is true and a scope is open, the runtime leaves the write to that scope. A scope does not
         // cover an object that this method has created.
         boolean isCoveredByOpenScope = mayRunInScope && !isNew(object);
@@ -126,7 +126,7 @@ final class DirtyChecks extends Operands {
     }
 
     private boolean isLoggedInScope(Kind object) {
-        return code == Code.IN_SCOPES && !isNew(object);
+        return codeKind == Code.IN_SCOPES && !isNew(object);
     }
 
     /** Emits a field write that leaves the object on the stack. */
@@ -174,7 +174,7 @@ final class DirtyChecks extends Operands {
 
     /** Returns whether this code may change a value that it reads, without any undo log recording the change. */
     private boolean mayChangeValueUnlogged(boolean isArray) {
-        return isArray ? hasUnloggedArrayWrites : code == Code.OUTSIDE_OF_SCOPES;
+        return isArray ? hasUnloggedArrayWrites : codeKind == Code.OUTSIDE_OF_SCOPES;
     }
 
     /**
@@ -182,7 +182,7 @@ final class DirtyChecks extends Operands {
      * but the scope may be a call on another durable object than the holder's.
      */
     private boolean mayChangeValueInScope(boolean isArray) {
-        return code == Code.IN_SCOPES && (!isArray || writesArrays);
+        return codeKind == Code.IN_SCOPES && (!isArray || writesArrays);
     }
 
     /** Whether a field may lead to an untracked object, and its class has the method that notifies the holder. */

@@ -65,11 +65,11 @@ final class Escapes {
             return !READ_ONLY_METHODS_OF_ARRAYS.contains(name);
         }
         Set<String> writing = READING.get(owner);
-        return writing != null ? writing.contains(name) : !isLogged(opcode, owner, name, descriptor);
+        return writing != null ? writing.contains(name) : !callsOwnNest(opcode, owner, name, descriptor);
     }
 
     /** Returns whether a call certainly runs code of this nest: the method cannot be overridden elsewhere. */
-    boolean isLogged(int opcode, String owner, String name, String descriptor) {
+    boolean callsOwnNest(int opcode, String owner, String name, String descriptor) {
         if (!owner.equals(type.name()) && nest.find(owner) == null) {
             return false;
         }

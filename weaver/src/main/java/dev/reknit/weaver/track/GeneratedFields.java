@@ -86,8 +86,9 @@ final class GeneratedFields {
         if (call.isField() || call.descriptor().endsWith(")V") || call.owner().startsWith("[")) {
             return false;
         }
-        if (results.putIfAbsent(call, false) == null) {
-            Flow flow = new Flow("");
+        if (!results.containsKey(call)) {
+            results.put(call, false); // Ends a recursion.
+            Flow flow = new Flow(/* constructor= */ "");
             CodeUses.read(index, declaring(call), each -> each.equals(call.member()) ? flow : null);
             results.put(call, flow.returnsGenerated);
         }
@@ -104,7 +105,11 @@ final class GeneratedFields {
         return call.owner();
     }
 
-    /** Reads one method. The value of a statement counts as generated if any of its operands is. */
+    /**
+     * Reads one method, statement by statement, without simulating the stack. The value of a statement counts as
+     * generated if any of its operands is. A statement ends by storing or returning its value, which makes the target
+     * generated ({@link #takeStatementValue}), or without a value ({@link #endStatementWithoutValue}).
+     */
     private final class Flow extends MethodVisitor {
         /** The descriptor of the constructor; empty for another method. */
         private final String constructor;
@@ -113,16 +118,16 @@ final class GeneratedFields {
         private final Set<Integer> generatedLocals = new HashSet<>();
 
         /**
-         * The result types of the calls made since the first generated value was read. They are used to recognize which
-         * arguments of {@code this(…)} are generated.
+         * The result types of the calls in generated statements so far. As an approximation, each argument of
+         * {@code this(…)} that has one of these types counts as generated.
          */
-        private final Set<Type> produced = new HashSet<>();
+        private final Set<Type> generatedTypes = new HashSet<>();
 
-        /** The local variables that the method has declared. */
-        private final Set<Integer> declared = new HashSet<>();
+        /** The local variables that the method has assigned so far. */
+        private final Set<Integer> assignedLocals = new HashSet<>();
 
-        /** The declared local variables that the current statement reads as objects. */
-        private final Set<Integer> receivers = new HashSet<>();
+        /** Those of the assigned variables that the current statement reads as objects, and so may write into. */
+        private final Set<Integer> localsReadAsObjects = new HashSet<>();
 
         /** Whether the last call may be a null check, whose result is dropped in the middle of a statement. */
         private boolean isNullCheck;
@@ -144,12 +149,13 @@ final class GeneratedFields {
             if (opcode < Opcodes.ISTORE) {
                 isStatementGenerated |=
                         generatedLocals.contains(local) || generatedParameters.contains(constructor + local);
-                if (opcode == Opcodes.ALOAD && declared.contains(local)) {
-                    receivers.add(local);
+                if (opcode == Opcodes.ALOAD && assignedLocals.contains(local)) {
+                    localsReadAsObjects.add(local);
                 }
             } else {
-                declared.add(local);
-                if (resetStatement()) {
+                assignedLocals.add(local);
+                boolean isGenerated = takeStatementValue();
+                if (isGenerated) {
                     generatedLocals.add(local);
                 }
             }
@@ -162,8 +168,11 @@ final class GeneratedFields {
                 isStatementGenerated |= isOwnFieldInConstructor
                         ? generatedFields.contains(name)
                         : isSource(new Use(true, owner, name, descriptor));
-            } else if (resetStatement() && isOwnFieldInConstructor) {
-                generatedFields.add(name);
+            } else {
+                boolean isGenerated = takeStatementValue();
+                if (isGenerated && isOwnFieldInConstructor) {
+                    generatedFields.add(name);
+                }
             }
         }
 
@@ -177,30 +186,31 @@ final class GeneratedFields {
             isNullCheck = name.equals("requireNonNull") || name.equals("getClass");
             boolean isConstructor = name.equals("<init>");
             if (isConstructor && unconstructed == 0) { // this(...) or super(...)
-                if (resetStatement() && owner.equals(type.name())) {
+                boolean isGenerated = takeStatementValue();
+                if (isGenerated && owner.equals(type.name())) {
                     addGeneratedParameters(descriptor);
                 }
             } else if (isConstructor || !descriptor.endsWith(")V")) { // a call that yields a value
                 unconstructed -= isConstructor ? 1 : 0;
                 isStatementGenerated |= isSource(new Use(false, owner, name, descriptor));
                 if (isStatementGenerated) {
-                    produced.add(isConstructor ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
+                    generatedTypes.add(isConstructor ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
                 }
             } else if (!owner.startsWith("kotlin/jvm/internal/")) {
                 // A void call ends the statement, except for Kotlin's null checks, which occur within expressions.
                 isStatementGenerated |=
                         RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
-                endStatement();
+                endStatementWithoutValue();
             }
         }
 
         /**
-         * Marks the parameters of the constructor that {@code this(…)} calls, if their type is in {@link #produced}.
+         * Marks the parameters of the constructor that {@code this(…)} calls, if they have a generated type.
          */
         private void addGeneratedParameters(String descriptor) {
             int local = 1;
             for (Type each : Type.getArgumentTypes(descriptor)) {
-                if (produced.contains(each)) {
+                if (generatedTypes.contains(each)) {
                     generatedParameters.add(descriptor + local);
                 }
                 local += each.getSize();
@@ -210,36 +220,37 @@ final class GeneratedFields {
         @Override
         public void visitInsn(int opcode) {
             if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
-                returnsGenerated |= resetStatement();
+                returnsGenerated |= takeStatementValue();
             } else if (opcode == Opcodes.ATHROW) {
                 isStatementGenerated = false;
             } else if (opcode == Opcodes.POP || opcode == Opcodes.POP2) {
                 if (!isNullCheck) {
-                    endStatement(); // A result is discarded.
+                    endStatementWithoutValue(); // A result is discarded.
                 }
-            } else if (storesPrimitiveElement(opcode) && !receivers.isEmpty()) {
-                endStatement(); // The array may be one that a local variable holds.
+            } else if (storesPrimitiveElement(opcode) && !localsReadAsObjects.isEmpty()) {
+                endStatementWithoutValue(); // The array may be one that a local variable holds.
             }
         }
 
+        /** Stores of objects are left out, since they also fill the array of a varargs call within an expression. */
         private static boolean storesPrimitiveElement(int opcode) {
             return opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE && opcode != Opcodes.AASTORE;
         }
 
         /**
-         * Ends a statement. A statement without a result may have stored the generated value in a builder or an array.
+         * Ends a statement that has no value. It may have put a generated value into a local builder or array.
          */
-        private void endStatement() {
+        private void endStatementWithoutValue() {
             if (isStatementGenerated) {
-                generatedLocals.addAll(receivers);
+                generatedLocals.addAll(localsReadAsObjects);
             }
-            boolean unused = resetStatement();
+            boolean unused = takeStatementValue();
         }
 
-        /** Resets the state of the current statement, and returns whether its value is generated. */
-        private boolean resetStatement() {
+        /** Ends the current statement, and returns whether its value is generated. */
+        private boolean takeStatementValue() {
             boolean was = isStatementGenerated;
-            receivers.clear();
+            localsReadAsObjects.clear();
             isStatementGenerated = false;
             return was;
         }

@@ -58,7 +58,7 @@ final class Helpers {
      * @param state supplies the binary names of the classes that its state may contain, separated by commas
      * @return a warning for each helper that reads the time or random values, and cannot be rewritten
      */
-    List<Problem> record(ClassModel durable, Supplier<String> state) {
+    List<Problem> scheduleFor(ClassModel durable, Supplier<String> state) {
         List<Use> roots = journaledMethods(durable);
         if (roots.isEmpty()) {
             return List.of();
@@ -72,10 +72,10 @@ final class Helpers {
         for (Use method : CallGraph.reach(index, code, durable, roots, stateClasses)) {
             List<Use> inputs =
                     code.of(method).stream().filter(RecordedCalls::replaces).toList();
-            String why = inputs.isEmpty() ? null : schedule(method.owner(), durable);
+            String whyNotRewritten = inputs.isEmpty() ? null : scheduleOrExplain(method.owner(), durable);
             for (Use each : inputs) {
-                if (why != null && !RecordedCalls.readsOnlyLocaleOrZone(each)) {
-                    problems.putIfAbsent(method.owner(), warning(durable, method, each, why));
+                if (whyNotRewritten != null && !RecordedCalls.readsOnlyLocaleOrZone(each)) {
+                    problems.putIfAbsent(method.owner(), warning(durable, method, each, whyNotRewritten));
                 }
             }
         }
@@ -86,7 +86,7 @@ final class Helpers {
      * Schedules a newly seen class for rewriting if it reads the time or random values, and returns whether it is
      * scheduled. Returns quickly if no method is journaled.
      */
-    boolean offer(byte[] classFile) {
+    boolean scheduleIfHelper(byte[] classFile) {
         if (origins.isEmpty() || !readsInputs(classFile)) {
             return false;
         }
@@ -115,19 +115,23 @@ final class Helpers {
         return false;
     }
 
-    /** Returns whether a class is rewritten even if no journaled method is known to reach it, given its origin. */
+    /**
+     * Returns whether a class is rewritten even if no journaled method is known to reach it. That holds for the code of
+     * the application, but not for that of libraries, which share a bundle with it or have their own jars. Reknit's own
+     * modules are libraries even if they are folders.
+     */
     private boolean isCovered(String name) {
         Origin origin = index.origin(name);
         return switch (origin.kind()) {
             case OWN -> true;
             case FOLDER -> origins.contains(origin) || !name.startsWith("dev/reknit/");
-            case JAR -> origins.contains(origin) || isInPackages(name);
-            case BUNDLE -> isInPackages(name);
+            case JAR -> origins.contains(origin) || isInApplicationPackages(name);
+            case BUNDLE -> isInApplicationPackages(name);
             case MODULE, DEPENDENCY -> false;
         };
     }
 
-    private boolean isInPackages(String name) {
+    private boolean isInApplicationPackages(String name) {
         return applications.stream().anyMatch(each -> each.hasByPackage(name));
     }
 
@@ -136,7 +140,7 @@ final class Helpers {
     }
 
     /** Describes the findings so far, in a deterministic form. */
-    List<String> found() {
+    List<String> describe() {
         return Stream.concat(origins.stream().map(Origin::toString), decisions.helpers().stream())
                 .map(each -> "helper " + each)
                 .toList();
@@ -167,7 +171,7 @@ final class Helpers {
      * Schedules a helper class for rewriting. Returns null if the class is, or will be, rewritten; otherwise returns
      * the reason why not, with the remedy.
      */
-    private @Nullable String schedule(String helper, ClassModel durable) {
+    private @Nullable String scheduleOrExplain(String helper, ClassModel durable) {
         byte[] classFile = index.read(helper);
         if (classFile == null || isRewritten(classFile)) {
             return null;
@@ -180,9 +184,9 @@ final class Helpers {
         return decisions.requireHelper(helper) ? null : "was loaded before this class; have this one loaded first";
     }
 
-    private static Problem warning(ClassModel durable, Use method, Use source, String why) {
+    private static Problem warning(ClassModel durable, Use method, Use source, String whyNotRewritten) {
         String message = "a journaled method leads to " + display(method) + ", which uses " + display(source)
-                + " and gets a different value when the call is replayed, since its class " + why
+                + " and gets a different value when the call is replayed, since its class " + whyNotRewritten
                 + ", or read the value in the caller, and pass it as an argument";
         return new Problem(
                 Problem.Severity.WARNING,

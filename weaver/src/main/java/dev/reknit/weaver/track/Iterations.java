@@ -11,7 +11,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 /**
  * Inserts calls of {@link dev.reknit.runtime.state.collections.IterationOrder} before code iterates over a possible
  * hash table: the receiver of a call that returns an iterator, a stream or a view, and the last argument of a call to
- * another class, such as {@code addAll} or {@code String.join}.
+ * another class, such as {@code addAll} or {@code String.join}. The order of a hash table may differ after recovery, so
+ * the journal must know of a call whose replay could depend on that order.
  */
 final class Iterations extends MethodVisitor {
     /** The extra stack slots for a copy of an object and of its argument. */
@@ -67,13 +68,15 @@ final class Iterations extends MethodVisitor {
         if (!owner.equals(type)) {
             Type[] arguments = Type.getArgumentTypes(descriptor);
             boolean isIteration = opcode != Opcodes.INVOKESTATIC && TYPES.contains(owner) && ITERATIONS.contains(name);
+            boolean mayBeTableOnTop = arguments.length == 0 ? isIteration : mayBeTable(arguments[arguments.length - 1]);
             if (isIteration && arguments.length == 1) {
+                // Copy the receiver from below its argument, as for forEach(action).
                 super.visitInsn(Opcodes.DUP2);
                 super.visitInsn(Opcodes.POP);
-                meet();
-            } else if (arguments.length == 0 ? isIteration : mayBeTable(arguments[arguments.length - 1])) {
+                reportTop();
+            } else if (mayBeTableOnTop) {
                 super.visitInsn(Opcodes.DUP);
-                meet();
+                reportTop();
             }
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
@@ -86,15 +89,17 @@ final class Iterations extends MethodVisitor {
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         Object[] replaced = arguments;
+        boolean isUnbound = descriptor.startsWith("()"); // The reference captures no receiver.
         if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                 && bootstrap.getName().equals("metafactory")
-                && descriptor.startsWith("()")
+                && isUnbound
                 && arguments[1] instanceof Handle method
                 && TYPES.contains(method.getOwner())) {
-            String by = REFERENCES.get(method.getName() + method.getDesc());
-            if (by != null) {
+            String staticDescriptor = REFERENCES.get(method.getName() + method.getDesc());
+            if (staticDescriptor != null) {
                 replaced = arguments.clone();
-                replaced[1] = new Handle(Opcodes.H_INVOKESTATIC, Names.ORDER, method.getName(), by, false);
+                replaced[1] =
+                        new Handle(Opcodes.H_INVOKESTATIC, Names.ORDER, method.getName(), staticDescriptor, false);
             }
         }
         super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
@@ -105,7 +110,7 @@ final class Iterations extends MethodVisitor {
     }
 
     /** Writes the call that passes the possible hash table on top of the stack to the runtime, and pops it. */
-    private void meet() {
+    private void reportTop() {
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.ORDER, "meet", "(Ljava/lang/Object;)V", false);
     }
 

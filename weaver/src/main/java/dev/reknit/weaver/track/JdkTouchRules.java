@@ -13,13 +13,17 @@ import net.bytebuddy.jar.asm.Type;
 /**
  * The part of {@link TouchRules} that knows the JDK, whose code has no barriers: which of its methods write to their
  * operands, call back into the application, or involve other threads. Classes and methods are recognized by name.
+ *
+ * <p>The runtime copies an operand before it can change: for {@code WRITING} only the operand, for {@code ESCAPING} all
+ * that it reaches, and for {@code CALLBACK} and {@code SUPPLYING} the objects that a function receives or returns.
+ * {@code CALLING} and {@code PASSING} copy a receiver or an argument only if the code that runs has no barriers.
  */
 final class JdkTouchRules {
     /** Descriptor prefixes of the types that write to an underlying object; see {@link #isCursor}. */
     private static final List<String> CURSORS =
             words("Ljava/util/Iterator; Ljava/util/ListIterator; Ljava/util/PrimitiveIterator Ljava/util/Formatter;");
 
-    /** Methods of the JDK's mutable classes that neither write nor return a writable view. */
+    /** Methods of the JDK's mutable classes that are taken to only read. Some of them move a buffer's position. */
     private static final Set<String> READING = Set.copyOf(words("""
             get getOrDefault getFirst getLast getKey getValue getTime getInt getLong getShort getChar getFloat getDouble
             size isEmpty contains containsKey containsValue containsAll indexOf lastIndexOf peek peekFirst peekLast
@@ -39,7 +43,7 @@ final class JdkTouchRules {
             subMap headSet tailSet subSet reversed sequencedKeySet sequencedValues sequencedEntrySet
             """);
 
-    /** Prefixes of the other mutable types that can be state. */
+    /** Prefixes of the other mutable types that can be state. {@code StringBu} matches the builder and the buffer. */
     private static final List<String> MUTABLE = words("""
             java/util/concurrent/atomic/ java/util/Date java/util/Random java/util/random/ java/lang/StringBu
             java/lang/Appendable java/util/Calendar java/util/GregorianCalendar
@@ -112,7 +116,9 @@ final class JdkTouchRules {
                 FILLING.contains(name) && (opcode == Opcodes.INVOKESTATIC || name.equals("drainTo"));
         for (int i = 0; i < arguments.length; i++) {
             String argument = arguments[i].getInternalName();
-            if ((i == 0 && fillsFirstArgument) || (isMutable(argument) && !argument.equals("java/util/Date"))) {
+            // The JDK may write into an argument such as a buffer, but is taken to only read a date.
+            boolean mayBeOutput = isMutable(argument) && !argument.equals("java/util/Date");
+            if ((i == 0 && fillsFirstArgument) || mayBeOutput) {
                 barriers[i + 1] = Barrier.WRITING;
             } else if (isContainer || isPipe(owner)) {
                 barriers[i + 1] = functionBarrier(owner, argument);

@@ -34,7 +34,7 @@ final class LibraryClasses {
     private final Set<Origin> homes = ConcurrentHashMap.newKeySet();
 
     /** The applications of those classes, each with the package prefix that the package rule derives from the class. */
-    private final Set<Application> byPackage = ConcurrentHashMap.newKeySet();
+    private final Set<Application> applications = ConcurrentHashMap.newKeySet();
 
     /** The answers of {@link #needsWeaving}. */
     private final Map<String, Boolean> needsWeavingByName = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class LibraryClasses {
     void addApplication(String name) {
         Application application = Application.of(index, name);
         homes.add(application.home());
-        byPackage.add(application);
+        applications.add(application);
     }
 
     /**
@@ -61,7 +61,7 @@ final class LibraryClasses {
             return false;
         }
         for (ClassModel each : index.withSuperclasses(type)) {
-            if (!isWoven(each) && (each == type || SerialForms.isDefined(each, index))) {
+            if (!isToBeWoven(each) && (each == type || SerialForms.isDefined(each, index))) {
                 return true;
             }
         }
@@ -69,12 +69,12 @@ final class LibraryClasses {
     }
 
     /**
-     * Returns whether a class is a library class with a custom serialized form. Such a class must stay unwoven, even if
+     * Returns whether a class is a library class with its own serialized form. Such a class must stay unwoven, even if
      * the application has a subclass of it.
      */
     boolean hasForm(String name) {
         ClassModel type = index.find(name).orElse(null);
-        return type != null && !isWoven(type) && SerialForms.isDefined(type, index);
+        return type != null && !isToBeWoven(type) && SerialForms.isDefined(type, index);
     }
 
     /**
@@ -92,7 +92,7 @@ final class LibraryClasses {
      */
     @Nullable
     String packageRulePattern(ClassModel type) {
-        for (Application each : byPackage) {
+        for (Application each : applications) {
             if (each.weavesByPackage(type) && !isWovenByOrigin(type)) {
                 return "".equals(each.prefix()) ? type.binaryName() : each.prefix() + "*";
             }
@@ -100,7 +100,7 @@ final class LibraryClasses {
         return null;
     }
 
-    private boolean isWoven(ClassModel type) {
+    private boolean isToBeWoven(ClassModel type) {
         return isWovenByOrigin(type) || isWovenOnlyByPackageRule(type);
     }
 

@@ -41,12 +41,25 @@ final class Names {
     static final String INSTANCE_LOCK_DESCRIPTOR = Type.getDescriptor(InstanceLock.class);
     static final String OBJECT = "java/lang/Object";
 
+    /** The field that tells in which scope the object's fields were last logged. */
     static final String STAMP = Marks.PREFIX + "stamp";
+
+    /** The field of the object's lock, and its accessors. */
     static final String LOCK = Marks.PREFIX + "lock";
+
+    /** The method that restores the fields from the undo log. */
     static final String UNDO = Marks.PREFIX + "undo";
+
+    /** The method that passes the fields which may hold untracked objects to the undo log. */
     static final String REACH = Marks.PREFIX + "reach";
+
+    /** The write barrier, which logs the fields once in each scope. */
     static final String TOUCH = Marks.PREFIX + "touch";
+
+    /** The prefix of the methods that replace method references. */
     static final String REFERENCE = Marks.PREFIX + "reference$";
+
+    /** The field that links an object to its <i>keeper</i>, the change tracker of the durable object that has it. */
     static final String MARK = Marks.PREFIX + "mark";
     /** The static method that gives a new object its initial mark. */
     static final String BORN = Marks.PREFIX + "born";
@@ -55,6 +68,7 @@ final class Names {
     /** The static method that notifies the keeper of a write, if the object's mark is watched. */
     static final String WROTE = Marks.PREFIX + "wrote";
 
+    /** The methods that write the non-final fields: one to the undo log, and one to a store. */
     static final String SAVE = Marks.PREFIX + "save";
 
     static final String SAVEABLE = Type.getInternalName(Saveable.class);
@@ -64,7 +78,9 @@ final class Names {
     static final String RECORDED = Type.getInternalName(Recorded.class);
     static final String ORDER = Type.getInternalName(IterationOrder.class);
     static final String FORMER_NAMES = Type.getDescriptor(FormerNames.class);
+    /** The constant of a durable class whose methods may write fields by reflection. */
     static final String REFLECTS = Marks.PREFIX + "reflects";
+    // The other methods of a saveable class: write the final fields, read the others, and read into final ones.
     static final String SAVE_FINAL = Marks.PREFIX + "saveFinal";
     static final String LOAD = Marks.PREFIX + "load";
     static final String REFILL = Marks.PREFIX + "refill";

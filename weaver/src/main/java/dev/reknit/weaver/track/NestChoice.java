@@ -26,7 +26,7 @@ final class NestChoice {
     private final Superclasses superclasses;
     private final Superclasses.Known isSuperclassTracked;
     private final Predicate<String> isExtended;
-    private final int java;
+    private final int minJavaVersion;
     private final Map<String, Optional<TrackedClass>> chosen = new LinkedHashMap<>();
 
     /**
@@ -35,7 +35,7 @@ final class NestChoice {
      * @param fields decides whether each field of the nest is logged or copied
      * @param isSuperclassTracked tests a superclass in another nest; yields null if its tracking cannot be known
      * @param isExtended tests whether a class is known to be a superclass of a tracked class
-     * @param java the lowest Java version that the classes will run on, as far as it is known
+     * @param minJavaVersion the lowest Java version that the classes will run on, as far as it is known
      */
     NestChoice(
             NestMembers nest,
@@ -43,57 +43,65 @@ final class NestChoice {
             Superclasses superclasses,
             Superclasses.Known isSuperclassTracked,
             Predicate<String> isExtended,
-            int java) {
+            int minJavaVersion) {
         this.nest = nest;
         this.fields = fields;
         this.superclasses = superclasses;
         this.isSuperclassTracked = isSuperclassTracked;
         this.isExtended = isExtended;
-        this.java = java;
+        this.minJavaVersion = minJavaVersion;
     }
 
     TrackedNest choose() {
         Map<String, TrackedClass> members = new LinkedHashMap<>();
         for (Member each : nest.members().values()) {
-            TrackedClass tracked = choose(each.type(), new HashSet<>());
+            TrackedClass tracked = chooseOnce(each.type(), new HashSet<>());
             if (tracked != null) {
                 members.put(tracked.name(), tracked);
             }
         }
         return new TrackedNest(
-                members, /* saved= */ Map.of(), /* inheritingMark= */ Set.of(), java, /* foreignFields= */ Map.of());
+                members,
+                /* saved= */ Map.of(),
+                /* inheritingMark= */ Set.of(),
+                minJavaVersion,
+                /* foreignFields= */ Map.of());
     }
 
-    /** How a class is tracked; null if it is not. Superclasses of the same nest are chosen first. */
-    private @Nullable TrackedClass choose(ClassModel type, Set<String> inProgress) {
+    /**
+     * Returns how a class is tracked; null if it is not. Superclasses of the same nest are chosen first.
+     *
+     * @param inProgress ends the recursion if damaged class files extend each other
+     */
+    private @Nullable TrackedClass chooseOnce(ClassModel type, Set<String> inProgress) {
         Optional<TrackedClass> known = chosen.get(type.name());
         if (known == null && inProgress.add(type.name())) {
-            known = Optional.ofNullable(make(type, inProgress));
+            known = Optional.ofNullable(examine(type, inProgress));
             chosen.put(type.name(), known);
         }
         return known == null ? null : known.orElse(null);
     }
 
-    private @Nullable TrackedClass make(ClassModel type, Set<String> inProgress) {
-        List<String> above = (type.access() & NO_FIELDS_OF_ITS_OWN) == 0 ? superclasses.of(type) : null;
+    private @Nullable TrackedClass examine(ClassModel type, Set<String> inProgress) {
+        List<String> superclassNames = (type.access() & NO_FIELDS_OF_ITS_OWN) == 0 ? superclasses.of(type) : null;
         // A subclass of a lock is kept by reference, and one of a thread is rejected, so neither is tracked.
-        if (above == null || isValue(type) || superclasses.inherited(type) != Kind.UNKNOWN) {
+        if (superclassNames == null || isValue(type) || superclasses.inherited(type) != Kind.UNKNOWN) {
             return null;
         }
         String nearestTracked = null;
-        for (String each : above) {
+        for (String each : superclassNames) {
             Member nestmate = nest.members().get(each);
             Boolean isTracked = nestmate != null
-                    ? Boolean.valueOf(choose(nestmate.type(), inProgress) != null)
+                    ? Boolean.valueOf(chooseOnce(nestmate.type(), inProgress) != null)
                     : isSuperclassTracked.is(each, type.name());
             if (isTracked == null) {
-                return null;
+                return null; // The generated methods must know whether to call those of the superclass.
             }
             if (nearestTracked == null && isTracked) {
                 nearestTracked = each;
             }
         }
-        return describe(fields, type, nearestTracked, above.size() + 1);
+        return describe(fields, type, nearestTracked, superclassNames.size() + 1);
     }
 
     /** Describes a tracked class for the barriers in other classes, which do not depend on its superclasses. */

@@ -55,7 +55,7 @@ final class NestDecider {
     }
 
     /**
-     * Returns the description with which a class must be woven: its own nest, and the other nests whose fields it
+     * Returns the nest with which a class must be woven: its own, together with the fields of other nests that it
      * accesses. Returns null if the class needs no barriers.
      */
     @Nullable
@@ -74,8 +74,12 @@ final class NestDecider {
             }
             TrackedNest nest = outsideAccess.withForeignFields(
                     type, classFile, ownNest, plans, each -> decideNestByName(each.name(), plans, new HashSet<>()));
+            if (nest == null) {
+                return null;
+            }
             boolean isTrackedItself = ownNest != null;
-            if (nest == null || decisions.recordWovenWith(type.name(), nest, isTrackedItself, foreignNestCount)) {
+            boolean isRecorded = decisions.recordWovenWith(type.name(), nest, isTrackedItself, foreignNestCount);
+            if (isRecorded) {
                 return nest;
             }
         }
@@ -119,9 +123,11 @@ final class NestDecider {
         // A package-private or protected field is logged only if the outside classes that access it get barriers, so
         // commit them to that. If one has meanwhile been woven or skipped, choose again, which copies its fields.
         TrackedNest nest;
+        boolean areAccessorsCommitted;
         do {
             nest = chooseMembersAndFields(nestMembers, roots, plans, underway);
-        } while (!decisions.requireBarriers(outsideAccess.accessors(nest, nestMembers)));
+            areAccessorsCommitted = decisions.requireBarriers(outsideAccess.accessors(nest, nestMembers));
+        } while (!areAccessorsCommitted);
         boolean hasNothingToTrack = nest.members().isEmpty() && nest.saved().isEmpty();
         if (hasNothingToTrack || !survivesTrial(nestMembers, nest, plans)) {
             return null;
@@ -224,7 +230,9 @@ final class NestDecider {
         }
         // Undecided so far: register the superclass as part of the state, and decide on it now.
         addStateTypes(StateTypes.ofNames(Set.of(), Set.of(name)), durable);
-        if (decideNestByName(name, plans, underway) == null && decisions.leaveUntracked(name)) {
+        TrackedNest decided = decideNestByName(name, plans, underway);
+        boolean staysUntracked = decided == null && decisions.leaveUntracked(name);
+        if (staysUntracked) {
             return false;
         }
         // Read the decision again, since another thread may have made it.

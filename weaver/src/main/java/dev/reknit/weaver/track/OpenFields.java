@@ -18,7 +18,7 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
      * Returns whether an instruction writes a field that is not logged, or reads a mutable value other than an array
      * from such a field.
      */
-    boolean isUsed(int opcode, String owner, String name, String descriptor) {
+    boolean mayChangeUnlogged(int opcode, String owner, String name, String descriptor) {
         if ((opcode != Opcodes.PUTFIELD && opcode != Opcodes.GETFIELD)
                 || nest.saved().isEmpty()
                 || RawClassFile.isPlatform(owner)
@@ -34,9 +34,10 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
                 : FieldChoice.forTypeQueries(index).isTrackingUncertain(field);
     }
 
-    /** Like {@link #isUsed}, but only for fields that the nest does not describe. */
-    boolean isUsedOutsideNest(int opcode, String owner, String name, String descriptor) {
-        return nest.declaringState(owner, name, descriptor) == null && isUsed(opcode, owner, name, descriptor);
+    /** Like {@link #mayChangeUnlogged}, but only for fields that the nest does not describe. */
+    boolean mayChangeUnloggedOutsideNest(int opcode, String owner, String name, String descriptor) {
+        return nest.declaringState(owner, name, descriptor) == null
+                && mayChangeUnlogged(opcode, owner, name, descriptor);
     }
 
     /** Returns whether a field of another nest is state, and is not logged. */

@@ -88,8 +88,8 @@ abstract class Operands extends MethodVisitor {
         return selfHidden;
     }
 
-    /** Notes that the top slots are passed to other code, or stored. */
-    private void escape(int slots) {
+    /** Notes that the top slots are passed on or stored, which reveals {@code this} if it may be among them. */
+    private void noteEscape(int slots) {
         for (int i = 0; i < slots; i++) {
             selfHidden &= operand(i) != Kind.SELF && operand(i) != Kind.UNKNOWN;
         }
@@ -120,7 +120,7 @@ abstract class Operands extends MethodVisitor {
     }
 
     /** Copies the top {@code slots} slots, and inserts the copy beneath the next {@code below} slots. */
-    private void duplicate(int slots, int below) {
+    private void duplicateSlots(int slots, int below) {
         Kind[] moved = new Kind[slots + below];
         for (int i = 0; i < moved.length; i++) {
             moved[i] = operand(moved.length - 1 - i);
@@ -140,14 +140,14 @@ abstract class Operands extends MethodVisitor {
         switch (opcode) {
             case Opcodes.POP -> pop(1);
             case Opcodes.POP2 -> pop(2);
-            case Opcodes.DUP -> duplicate(1, 0);
-            case Opcodes.DUP_X1 -> duplicate(1, 1);
-            case Opcodes.DUP_X2 -> duplicate(1, 2);
-            case Opcodes.DUP2 -> duplicate(2, 0);
-            case Opcodes.DUP2_X1 -> duplicate(2, 1);
-            case Opcodes.DUP2_X2 -> duplicate(2, 2);
+            case Opcodes.DUP -> duplicateSlots(1, 0);
+            case Opcodes.DUP_X1 -> duplicateSlots(1, 1);
+            case Opcodes.DUP_X2 -> duplicateSlots(1, 2);
+            case Opcodes.DUP2 -> duplicateSlots(2, 0);
+            case Opcodes.DUP2_X1 -> duplicateSlots(2, 1);
+            case Opcodes.DUP2_X2 -> duplicateSlots(2, 2);
             case Opcodes.SWAP -> {
-                duplicate(1, 1);
+                duplicateSlots(1, 1);
                 pop(1);
             }
             case Opcodes.IRETURN,
@@ -158,7 +158,7 @@ abstract class Operands extends MethodVisitor {
                     Opcodes.RETURN,
                     Opcodes.ATHROW -> forget();
             default -> {
-                escape(StackEffects.taken(opcode));
+                noteEscape(StackEffects.taken(opcode));
                 pop(StackEffects.taken(opcode));
                 pushOther(StackEffects.left(opcode));
             }
@@ -187,12 +187,12 @@ abstract class Operands extends MethodVisitor {
             case Opcodes.ASTORE -> store(local, operand(0) == Kind.FRESH ? Kind.OWN : operand(0), 1);
             case Opcodes.ISTORE, Opcodes.FSTORE -> store(local, Kind.OTHER, 1);
             case Opcodes.LSTORE, Opcodes.DSTORE -> store(local, Kind.OTHER, 2);
-            default -> forget();
+            default -> forget(); // RET, the return from a subroutine
         }
     }
 
     private void store(int local, Kind kind, int slots) {
-        escape(slots);
+        noteEscape(slots);
         pop(slots);
         locals.put(local, kind);
         if (slots == 2) {
@@ -230,7 +230,7 @@ abstract class Operands extends MethodVisitor {
         int slots = Type.getType(descriptor).getSize();
         boolean writes = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
-        escape(writes ? slots : 0);
+        noteEscape(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
         pushOther(writes ? 0 : slots);
     }
@@ -254,7 +254,7 @@ abstract class Operands extends MethodVisitor {
     /** Updates the simulated stack for a call: pops the arguments and pushes the result. */
     final void called(String descriptor, boolean onObject) {
         int taken = StackEffects.argumentSlots(descriptor) + (onObject ? 1 : 0);
-        escape(taken);
+        noteEscape(taken);
         pop(taken);
         pushOther(StackEffects.resultSlots(descriptor));
     }

@@ -58,7 +58,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             missing.removeAll(Set.of(names.split(",")));
             missing.removeIf(each -> isLibrary.test(each.replace('.', '/')));
             for (String each : missing) {
-                found.add(failure("was woven before " + each
+                found.add(error("was woven before " + each
                         + " existed, which its state may contain now; compile it again, as mvn clean does"));
             }
         }
@@ -139,6 +139,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
         return found;
     }
 
+    /** Returns whether a part should have been made saveable, but was woven without that, or was skipped. */
     private boolean isUnsaved(ClassModel part) {
         if ((part.access() & NOT_SAVED_BY_WEAVING) != 0) {
             return false;
@@ -171,10 +172,10 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                     || !isLibrary.test(part.name())) {
                 continue;
             }
-            String failure = UnwovenClasses.whyUnsaveable(part, index);
+            String whyUnsaveable = UnwovenClasses.whyUnsaveable(part, index);
             List<String> transients = isDependency(part) ? List.of() : UnwovenClasses.savedTransients(part, index);
-            if (failure != null) {
-                found.add(failure("has state of type " + each + ", which is not woven, and " + failure
+            if (whyUnsaveable != null) {
+                found.add(error("has state of type " + each + ", which is not woven, and " + whyUnsaveable
                         + "; provide a StateCodec for it" + orWeave(part)));
             } else if (!transients.isEmpty()) {
                 found.add(transientsAreState(part, transients));
@@ -259,7 +260,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
         };
     }
 
-    private static Failure failure(String why) {
+    private static Failure error(String why) {
         return new Failure(Severity.ERROR, why);
     }
 }

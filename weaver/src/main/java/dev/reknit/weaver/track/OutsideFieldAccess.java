@@ -128,6 +128,7 @@ final class OutsideFieldAccess {
         return all;
     }
 
+    /** Returns whether a class can be woven with barriers for all foreign fields. The first call tries that out. */
     private boolean isWeavable(String name, TrackingDecisions.Plans plans) {
         Boolean known = weavable.get(name);
         if (known == null) {
@@ -191,9 +192,10 @@ final class OutsideFieldAccess {
     // ---- the barriers of an accessing class
 
     /**
-     * Adds to a class's nest description the other tracked classes whose fields it accesses.
+     * Returns the nest of a class together with the foreign fields that it accesses. Records an error if it needs
+     * barriers for those, and cannot be woven.
      *
-     * @param own null if the class's nest is not tracked
+     * @param ownNest null if the class's nest is not tracked
      * @param decide returns the nest of another class; null if that is not tracked
      * @return null if the class has nothing to log
      */
@@ -201,14 +203,14 @@ final class OutsideFieldAccess {
     TrackedNest withForeignFields(
             ClassModel type,
             byte[] classFile,
-            @Nullable TrackedNest own,
+            @Nullable TrackedNest ownNest,
             TrackingDecisions.Plans plans,
             Function<ClassModel, @Nullable TrackedNest> decide) {
         Map<MemberReference, TrackedClass> foreignFields =
                 foreignFields(type, classFile, other -> trackedClassOf(other, decide));
-        if (own != null) {
-            foreignFields.values().removeIf(each -> own.find(each.name()) != null);
-            return own.withForeignFields(foreignFields);
+        if (ownNest != null) {
+            foreignFields.values().removeIf(each -> ownNest.find(each.name()) != null);
+            return ownNest.withForeignFields(foreignFields);
         }
         if (foreignFields.isEmpty()) {
             return null;
@@ -234,11 +236,11 @@ final class OutsideFieldAccess {
     private Map<MemberReference, TrackedClass> foreignFields(
             ClassModel type, byte[] classFile, Function<ClassModel, @Nullable TrackedClass> tracked) {
         Map<MemberReference, TrackedClass> foreignFields = new HashMap<>();
-        accesses.accessedBy(type, classFile).forEach((named, declared) -> {
+        accesses.accessedBy(type, classFile).forEach((reference, declared) -> {
             ClassModel owner = index.find(declared.owner()).orElse(null);
             TrackedClass other = owner == null ? null : tracked.apply(owner);
             if (other != null && other.loggedField(declared.name(), declared.descriptor()) != null) {
-                foreignFields.put(named, other);
+                foreignFields.put(reference, other);
             }
         });
         return foreignFields;
@@ -255,6 +257,7 @@ final class OutsideFieldAccess {
 
     /** Reconstructs the description of an already woven class; null if it logs no field that other nests can access. */
     private @Nullable TrackedClass describeWoven(ClassModel type) {
+        // This constant lists the logged fields that other nests can access.
         Object constant = type.field(Marks.NEAR).map(FieldModel::constant).orElse(null);
         if (!(constant instanceof String names)) {
             return null;

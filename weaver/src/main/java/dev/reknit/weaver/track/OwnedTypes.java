@@ -34,9 +34,10 @@ final class OwnedTypes {
     private final LibraryClasses libraries;
 
     private final Set<String> owned = ConcurrentHashMap.newKeySet();
+    /** The superclasses of owned types. They are tracked too, but their other subclasses are not owned. */
     private final Set<String> inherited = ConcurrentHashMap.newKeySet();
     /** The owned types, their superclasses, and the nestmates of both, which {@link #mayConcern} accepts by name. */
-    private final Set<String> watched = ConcurrentHashMap.newKeySet();
+    private final Set<String> candidates = ConcurrentHashMap.newKeySet();
     /** A cache of the direct supertypes of each class, without those of the platform. */
     private final Map<String, List<String>> supertypesByName = new ConcurrentHashMap<>();
 
@@ -57,27 +58,27 @@ final class OwnedTypes {
             types.declared().forEach(this::add);
             Set<String> superclasses = libraries.inherited(types);
             inherited.addAll(superclasses);
-            superclasses.forEach(this::watchNest);
+            superclasses.forEach(this::addCandidatesOfNest);
         }
     }
 
     private void add(String name) {
         if (owned.add(name)) {
-            watchNest(name);
+            addCandidatesOfNest(name);
         }
     }
 
-    private void watchNest(String name) {
-        if (watched.add(name)) {
-            index.find(name).ifPresent(each -> watchNest(each.nest()));
+    private void addCandidatesOfNest(String name) {
+        if (candidates.add(name)) {
+            index.find(name).ifPresent(each -> addCandidatesOfNest(each.nest()));
         }
     }
 
-    private void watchNest(ClassModel.Nest nest) {
+    private void addCandidatesOfNest(ClassModel.Nest nest) {
         if (nest.host() != null) {
-            watchNest(nest.host());
+            addCandidatesOfNest(nest.host());
         }
-        nest.members().forEach(watched::add);
+        nest.members().forEach(candidates::add);
     }
 
     LibraryClasses libraries() {
@@ -95,7 +96,7 @@ final class OwnedTypes {
      * @param near the first place to search for the class files of supertypes
      */
     boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
-        if (watched.isEmpty()) {
+        if (candidates.isEmpty()) {
             return false;
         }
         RawClassFile pool = RawClassFile.of(classFile).orElse(null);
@@ -103,7 +104,7 @@ final class OwnedTypes {
         if (pool == null || name == null) {
             return false;
         }
-        return watched.contains(name) || isAnyOwned(supertypes(pool), near);
+        return candidates.contains(name) || isAnyOwned(supertypes(pool), near);
     }
 
     /** Whether a class is owned. */
@@ -113,6 +114,7 @@ final class OwnedTypes {
         return (owned.contains(type.name()) || isAnyOwned(supertypes, index::read)) && !libraries.contains(type.name());
     }
 
+    /** Returns whether any of the types or their supertypes is owned, or shows that the class is already woven. */
     private boolean isAnyOwned(List<String> names, ClassIndex.ClassFiles near) {
         Set<String> seen = new HashSet<>(names);
         Deque<String> pending = new ArrayDeque<>(seen);
@@ -132,13 +134,13 @@ final class OwnedTypes {
     private List<String> directSupertypes(String name, ClassIndex.ClassFiles near) {
         List<String> known = supertypesByName.get(name);
         if (known == null) {
-            known = read(name, near);
+            known = readSupertypes(name, near);
             supertypesByName.put(name, known);
         }
         return known;
     }
 
-    private List<String> read(String name, ClassIndex.ClassFiles near) {
+    private List<String> readSupertypes(String name, ClassIndex.ClassFiles near) {
         try {
             byte[] bytes = near.read(name);
             byte[] classFile = bytes == null ? index.read(name) : bytes;

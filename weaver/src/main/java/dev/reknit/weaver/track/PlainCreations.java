@@ -97,7 +97,8 @@ final class PlainCreations extends ClassVisitor {
             super(OpenedClassReader.ASM_API, next);
         }
 
-        int created() {
+        /** Numbers the creation that a {@code new} instruction begins, and returns that number. */
+        int beginCreation() {
             unconstructed.push(number);
             return number++;
         }
@@ -105,14 +106,19 @@ final class PlainCreations extends ClassVisitor {
         /**
          * Returns the number of the creation that a constructor call completes; negative for the method's own object.
          */
-        int constructed() {
+        int completeCreation() {
             return unconstructed.isEmpty() ? -1 : unconstructed.pop();
         }
     }
 
-    /** Finds the constructor calls whose result is assigned directly to a field outside the state. */
+    /**
+     * Looks at the instruction that directly follows a call. A constructor's result stays plain if it is assigned to a
+     * field outside the state. The result of {@code newKeySet} is tracked if it is assigned to a state field, or is
+     * returned by a lambda, as for {@code computeIfAbsent}; the declared type must be able to hold the tracked set.
+     */
     private final class Finder extends Numbered {
-        private final String key;
+        /** The name and descriptor of the method. */
+        private final String methodKey;
         /** The number of the creation that the previous instruction has completed; negative if there is none. */
         private int justConstructed = -1;
         /** The number of the latest {@code newKeySet} call in the method. */
@@ -120,22 +126,22 @@ final class PlainCreations extends ClassVisitor {
 
         private boolean isAfterKeySet;
 
-        Finder(String key) {
+        Finder(String methodKey) {
             super(null);
-            this.key = key;
+            this.methodKey = methodKey;
         }
 
         @Override
         public void visitTypeInsn(int opcode, String name) {
             forgetLastCall();
             if (opcode == Opcodes.NEW) {
-                created();
+                beginCreation();
             }
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            justConstructed = name.equals("<init>") ? constructed() : -1;
+            justConstructed = name.equals("<init>") ? completeCreation() : -1;
             isAfterKeySet = KeySets.isSite(owner, name);
             keySet += isAfterKeySet ? 1 : 0;
         }
@@ -145,8 +151,12 @@ final class PlainCreations extends ClassVisitor {
             isAfterKeySet = false;
         }
 
+        private boolean isLambdaThatReturnsSet() {
+            return methodKey.startsWith("lambda$") && KeySets.fits(methodKey); // Tests the return type.
+        }
+
         private void trackKeySet() {
-            keySets.computeIfAbsent(key, unknown -> new BitSet()).set(keySet);
+            keySets.computeIfAbsent(methodKey, unknown -> new BitSet()).set(keySet);
         }
 
         /**
@@ -161,7 +171,9 @@ final class PlainCreations extends ClassVisitor {
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             if (justConstructed >= 0 && opcode == Opcodes.PUTFIELD && isNoState(owner, name)) {
-                plainCreations.computeIfAbsent(key, unknown -> new BitSet()).set(justConstructed);
+                plainCreations
+                        .computeIfAbsent(methodKey, unknown -> new BitSet())
+                        .set(justConstructed);
             }
             if (isAfterKeySet && opcode == Opcodes.PUTFIELD && KeySets.fits(descriptor) && !isNoState(owner, name)) {
                 trackKeySet();
@@ -171,7 +183,7 @@ final class PlainCreations extends ClassVisitor {
 
         @Override
         public void visitInsn(int opcode) {
-            if (isAfterKeySet && opcode == Opcodes.ARETURN && key.startsWith("lambda$") && KeySets.fits(key)) {
+            if (isAfterKeySet && opcode == Opcodes.ARETURN && isLambdaThatReturnsSet()) {
                 trackKeySet();
             }
             forgetLastCall();
@@ -205,26 +217,29 @@ final class PlainCreations extends ClassVisitor {
 
     /** Lets the creations that the finder has found bypass the visitor that would replace them. */
     private static final class Bypass extends Numbered {
-        private final MethodVisitor next;
+        /** The visitor that follows the replacing one, which is {@code mv}. */
+        private final MethodVisitor afterReplacing;
+
         private final BitSet plain;
 
-        Bypass(MethodVisitor replacing, MethodVisitor next, BitSet plain) {
+        Bypass(MethodVisitor replacing, MethodVisitor afterReplacing, BitSet plain) {
             super(replacing);
-            this.next = next;
+            this.afterReplacing = afterReplacing;
             this.plain = plain;
         }
 
         @Override
         public void visitTypeInsn(int opcode, String name) {
-            boolean bypasses = opcode == Opcodes.NEW && plain.get(created());
-            (bypasses ? next : mv).visitTypeInsn(opcode, name);
+            int creation = opcode == Opcodes.NEW ? beginCreation() : -1;
+            boolean bypasses = creation >= 0 && plain.get(creation);
+            (bypasses ? afterReplacing : mv).visitTypeInsn(opcode, name);
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            int constructed = name.equals("<init>") ? constructed() : -1;
-            boolean bypasses = constructed >= 0 && plain.get(constructed);
-            (bypasses ? next : mv).visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+            int creation = name.equals("<init>") ? completeCreation() : -1;
+            boolean bypasses = creation >= 0 && plain.get(creation);
+            (bypasses ? afterReplacing : mv).visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         }
     }
 }

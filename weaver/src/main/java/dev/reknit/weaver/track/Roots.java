@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The reasons for tracking a nest.
  *
- * @param owners its classes that are checkpointed or owned
+ * @param owners its classes whose fields are state: they are checkpointed, or occur in checkpointed state
  * @param inherited whether one of its classes is a superclass of such a class
  * @param durable whether instances of the nest are durable, on their own or as parts of other objects
  */
@@ -22,19 +22,20 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
     private static final String ATOMIC = "Ldev/reknit/Atomic;";
 
     /**
-     * A class whose instances belong to a checkpointed object's state.
+     * A class whose fields are state.
      *
-     * @param methods its checkpointed methods
+     * @param methods its checkpointed methods; empty if the class only occurs in the state of another
      */
     record Owner(Member member, List<MethodModel> methods) {}
 
     /**
      * Finds the roots of a nest, and registers the jar or folder of each checkpointed class as the application's.
      *
-     * @param types the types in checkpointed state
-     * @param saved the types in durable state
+     * @param checkpointedTypes the types in checkpointed state
+     * @param durableTypes the types in durable state
      */
-    static Roots of(NestMembers nest, TrackingDecisions.Plans plans, OwnedTypes types, OwnedTypes saved) {
+    static Roots of(
+            NestMembers nest, TrackingDecisions.Plans plans, OwnedTypes checkpointedTypes, OwnedTypes durableTypes) {
         List<Owner> owners = new ArrayList<>();
         boolean inherited = false;
         boolean durable = false;
@@ -42,15 +43,15 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
             List<MethodModel> methods = plans.checkpointed(each.type(), each.classFile());
             boolean isDurableClass = plans.isDurable(each.type());
             if (isDurableClass || !methods.isEmpty()) {
-                types.libraries().addApplication(each.type().name());
+                checkpointedTypes.libraries().addApplication(each.type().name());
             }
-            if (isDurableClass || !methods.isEmpty() || types.isOwned(each.type())) {
+            if (isDurableClass || !methods.isEmpty() || checkpointedTypes.isOwned(each.type())) {
                 owners.add(new Owner(each, methods));
             }
-            inherited |= types.isInherited(each.type().name());
+            inherited |= checkpointedTypes.isInherited(each.type().name());
             durable |= isDurableClass
-                    || saved.isOwned(each.type())
-                    || saved.isInherited(each.type().name());
+                    || durableTypes.isOwned(each.type())
+                    || durableTypes.isInherited(each.type().name());
         }
         return new Roots(owners, inherited, durable);
     }

@@ -65,14 +65,15 @@ final class SavedChoice {
     Map<String, SavedClass> choose() {
         Map<String, SavedClass> saved = new LinkedHashMap<>();
         for (Member each : nest.members().values()) {
-            choose(each.type()).ifPresent(one -> saved.put(one.name(), one));
+            chooseOnce(each.type()).ifPresent(one -> saved.put(one.name(), one));
         }
         return saved;
     }
 
     /** Examines a class once, and returns its description if it is saveable. */
-    private Optional<SavedClass> choose(ClassModel type) {
-        if (visited.add(type.name())) {
+    private Optional<SavedClass> chooseOnce(ClassModel type) {
+        boolean isFirstVisit = visited.add(type.name());
+        if (isFirstVisit) {
             examine(type).ifPresent(saveable -> chosen.put(type.name(), saveable));
         }
         return Optional.ofNullable(chosen.get(type.name()));
@@ -126,7 +127,7 @@ final class SavedChoice {
         }
         Member nestmate = nest.members().get(parent);
         return nestmate != null
-                ? Boolean.valueOf(choose(nestmate.type()).isPresent())
+                ? Boolean.valueOf(chooseOnce(nestmate.type()).isPresent())
                 : isSuperclassSaveable.is(parent, subclass.name());
     }
 

@@ -59,14 +59,14 @@ final class SavedMembers {
     /**
      * Writes the members.
      *
-     * @param named the fields that hold a comparator or clock, such as a lambda, which is saved by the name of its
-     *     field instead of by value
+     * @param namedFields the fields that hold a comparator or clock, such as a lambda, which is saved by the name of
+     *     its field instead of by value
      * @param creations makes code create tracked collections
      */
-    void write(Set<String> named, UnaryOperator<MethodVisitor> creations) {
+    void write(Set<String> namedFields, UnaryOperator<MethodVisitor> creations) {
         writeShape();
         listGeneratedFinals();
-        writeInitializers(named, creations);
+        writeInitializers(namedFields, creations);
         writeFlags();
         if (saved.hasRecoveryConstructor()) {
             writeConstructor();
@@ -110,7 +110,7 @@ final class SavedMembers {
         appendFormerNames(lines, type.annotations());
         for (FieldModel each : saved.fields()) {
             lines.append('\n')
-                    .append(each.isFinal() ? '=' : '~')
+                    .append(each.isFinal() ? '=' : '~') // final or not
                     .append(each.name())
                     .append(' ')
                     .append(each.descriptor());
@@ -159,13 +159,13 @@ final class SavedMembers {
      *
      * <p>A durable class needs no methods for added fields, because its own constructor runs before recovery.
      */
-    private void writeInitializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
+    private void writeInitializers(Set<String> namedFields, UnaryOperator<MethodVisitor> creations) {
         SavedInitializers initializers = TransientInitializers.ofSavedWithDefaults(type, index);
         listInitialized(initializers.definite());
         boolean fillsAddedFields = !isDurable();
         for (FieldModel each : saved.fields()) {
             Initializer definite = initializers.definite().get(each.name());
-            if (definite != null && (named.contains(each.name()) || (fillsAddedFields && each.isFinal()))) {
+            if (definite != null && (namedFields.contains(each.name()) || (fillsAddedFields && each.isFinal()))) {
                 writeInitializer("initial$", each, definite, creations);
             }
             Initializer byDefault = initializers.defaults().get(each.name());
@@ -195,16 +195,19 @@ final class SavedMembers {
         code.visitEnd();
     }
 
-    /** Lists the fields to which a constructor gives a value of its own, so that recovery can report them as unset. */
+    /**
+     * Lists the fields to which a constructor gives a value of its own, other than null, 0 or false. Recovery can then
+     * report such a field if the stored data lacks it.
+     */
     private void listInitialized(Map<String, Initializer> initializers) {
         Set<String> names = new TreeSet<>();
         for (MethodModel method : type.methods()) {
             for (MethodModel.FieldWrite each : method.writes()) {
                 Initializer known = initializers.get(each.field());
-                // isGiven: the value is the constructor's argument.
+                boolean storesArgument = each.isGiven();
                 if (method.name().equals("<init>")
                         && !each.isStatic()
-                        && !each.isGiven()
+                        && !storesArgument
                         && (known == null || !UnwovenClasses.isReset(known))) {
                     names.add(each.field());
                 }

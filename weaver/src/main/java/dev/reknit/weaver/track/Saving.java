@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It first collects facts from the classes that it is shown: the types in durable state, the subtypes of each type,
  * and the renamed classes. From these, {@link #choose} decides which classes are made <i>saveable</i>, so that their
  * objects can be written to a store, and computes the <i>allowlist</i> of each durable class, which names the classes
- * that recovery may instantiate. Afterwards, {@link #outdated} reports the classes for which that came too late. It
- * also owns the {@link Helpers} and the {@link WorkflowClasses}, which are found along the way.
+ * that recovery may instantiate. Afterwards, {@link #outdatedPartProblems} reports the classes for which that came too
+ * late. It also owns the {@link Helpers} and the {@link WorkflowClasses}, which are found along the way.
  */
 final class Saving {
     private final ClassIndex index;
@@ -77,8 +77,8 @@ final class Saving {
         }
     }
 
-    /** Registers a class that is already woven. */
-    void woven(ClassModel type) {
+    /** Registers a class that is already woven. If it is saveable, its subclasses are durable state too. */
+    void registerWoven(ClassModel type) {
         if (Names.isSaveable(type)) {
             durableTypes.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
         }
@@ -119,7 +119,7 @@ final class Saving {
         Superclasses.Known isSuperclassSaveable = (name, subclass) -> {
             // The decision on the tracking of a superclass includes that on its saving.
             boolean isDecided = tracked.is(name, subclass) != null;
-            return isDecided ? Boolean.valueOf(isSaved(name)) : null;
+            return isDecided ? Boolean.valueOf(isSaveable(name)) : null;
         };
         return nest.with(new SavedChoice(
                         nestMembers,
@@ -141,7 +141,7 @@ final class Saving {
         }
     }
 
-    private boolean isSaved(String name) {
+    private boolean isSaveable(String name) {
         TrackedNest nest = decisions.nest(name);
         return nest != null
                 ? nest.saves(name)
@@ -174,7 +174,7 @@ final class Saving {
 
     /** As {@link TrackingDecisions#recordHelpers}. */
     List<Problem> recordHelpers(ClassModel durable, byte[] classFile, TrackingDecisions.Plans plans) {
-        return helpers.record(durable, () -> allowlist(durable, classFile, plans));
+        return helpers.scheduleFor(durable, () -> allowlist(durable, classFile, plans));
     }
 
     // ---- reporting the classes that are not saveable
@@ -185,7 +185,7 @@ final class Saving {
      * @param nest the class's tracked nest; null if the class was woven earlier
      * @param logsEffects whether its journal holds redo records, rather than calls with their arguments
      */
-    List<TrackingDecisions.Failure> outdated(
+    List<TrackingDecisions.Failure> outdatedPartProblems(
             ClassModel type,
             byte[] classFile,
             @Nullable TrackedNest nest,

@@ -31,20 +31,20 @@ final class StateAccount {
     private final FieldChoice choice;
     private final ClassIndex index;
     private final Superclasses superclasses;
-    private final Predicate<String> logs;
+    private final Predicate<String> logsChanges;
     private final String whenCopied;
 
     /**
      * Creates the description.
      *
-     * @param logs tests whether instances of an application class log their changes, as far as is known
+     * @param logsChanges tests whether instances of an application class log their changes, as far as is known
      * @param checkpointed whether the class has a checkpointed method
      */
-    StateAccount(ClassIndex index, Predicate<String> logs, boolean checkpointed) {
+    StateAccount(ClassIndex index, Predicate<String> logsChanges, boolean checkpointed) {
         this.choice = FieldChoice.forTypeQueries(index);
         this.index = index;
         this.superclasses = new Superclasses(index);
-        this.logs = logs;
+        this.logsChanges = logsChanges;
         this.whenCopied = checkpointed ? "at the start of every call" : "when a call accesses it";
     }
 
@@ -105,7 +105,7 @@ final class StateAccount {
             return new StateField(
                     field.name(), Handling.REFUSED, "is a " + type.getClassName() + ", " + verdict.reason());
         }
-        return logsChanges(type.getInternalName(), verdict)
+        return isExpectedToLog(type.getInternalName(), verdict)
                 ? tracked(field)
                 : new StateField(
                         field.name(),
@@ -133,12 +133,16 @@ final class StateAccount {
                         .isPresent();
     }
 
-    private boolean logsChanges(String name, Verdict verdict) {
-        if (RawClassFile.isPlatform(name)) {
-            return verdict.kind() == Kind.UNKNOWN && !name.startsWith("java/util/")
-                    || (name.startsWith("java/util/")
-                            && TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length())));
+    /**
+     * Returns whether the values of a declared type are expected to log their changes. A JDK type without a verdict,
+     * such as {@code Object}, says nothing about its values, and is assumed to hold tracked ones.
+     */
+    private boolean isExpectedToLog(String name, Verdict verdict) {
+        if (!RawClassFile.isPlatform(name)) {
+            return logsChanges.test(name);
         }
-        return logs.test(name);
+        return name.startsWith("java/util/")
+                ? TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length()))
+                : verdict.kind() == Kind.UNKNOWN;
     }
 }

@@ -71,7 +71,10 @@ public final class Survey {
         }
         outsideAccess.add(name, pool.get(), classFile);
         saving.addIfRenamed(classFile);
-        return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);
+        if (!mayBeCheckpointed.test(classFile)) {
+            return false;
+        }
+        return addIfCheckpointed(classFile);
     }
 
     /**
@@ -103,6 +106,7 @@ public final class Survey {
         });
     }
 
+    /** Registers the types in a class's state and in its workflows, and returns whether the class is checkpointed. */
     private boolean addIfCheckpointed(byte[] classFile) {
         try {
             ClassModel type = ClassModelReader.whole(classFile);
@@ -137,7 +141,7 @@ public final class Survey {
         all.addAll(checkpointedTypes.inherited());
         all.addAll(outsideAccess.finish());
         helperSearches.forEach(Runnable::run);
-        all.addAll(saving.helpers().found());
+        all.addAll(saving.helpers().describe());
         return all;
     }
 

@@ -6,7 +6,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Generates the barriers that {@link TouchRules} requires. The barriers have no branch, and need three stack slots.
+ * Generates the barriers that {@link TouchRules} requires: calls of the runtime's {@code TouchLog}, which copies an
+ * object before code without barriers can change it. The barriers have no branch, and need three stack slots.
  *
  * @param log the local variable that holds the undo log; negative if each barrier looks it up
  */
@@ -31,7 +32,7 @@ record TouchBarriers(MethodVisitor code, int log) {
             next += arguments[i].getSize();
         }
         if (opcode == Opcodes.INVOKESTATIC && barriers[0] == Barrier.CALLING) {
-            code.visitLdcInsn(Type.getObjectType(owner));
+            code.visitLdcInsn(Type.getObjectType(owner)); // The class stands for the missing receiver.
             call("calling", OBJECT, "V");
         } else {
             touch(barriers[0]);
@@ -45,19 +46,21 @@ record TouchBarriers(MethodVisitor code, int log) {
                     code.visitInsn(Opcodes.DUP);
                 }
                 code.visitVarInsn(Opcodes.ALOAD, locals[i]);
-                code.visitInsn(Opcodes.SWAP);
+                code.visitInsn(Opcodes.SWAP); // The runtime takes the argument first, and then the callee.
                 call("passing", OBJECT + OBJECT, "V");
             }
         }
         // Load the arguments again, and apply the remaining barrier of each while it is on top of the stack.
         for (int i = 0; i < arguments.length; i++) {
             code.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), locals[i]);
-            if (barriers[i + 1] == Barrier.CALLBACK) {
+            Barrier barrier = barriers[i + 1];
+            // The first two barriers replace a function by a wrapper of the same type.
+            if (barrier == Barrier.CALLBACK) {
                 call("callback", arguments[i].getDescriptor(), arguments[i].getDescriptor());
-            } else if (barriers[i + 1] == Barrier.SUPPLYING) {
+            } else if (barrier == Barrier.SUPPLYING) {
                 call("supplying", arguments[i].getDescriptor(), arguments[i].getDescriptor());
             } else {
-                touch(barriers[i + 1]);
+                touch(barrier);
             }
         }
         return next;
@@ -83,7 +86,7 @@ record TouchBarriers(MethodVisitor code, int log) {
     private void touch(Barrier barrier) {
         if (barrier == Barrier.ESCAPING) {
             code.visitInsn(Opcodes.DUP);
-            code.visitInsn(Opcodes.ACONST_NULL);
+            code.visitInsn(Opcodes.ACONST_NULL); // A null callee stands for code without barriers.
             call("passing", OBJECT + OBJECT, "V");
         } else if (barrier == Barrier.WRITING || barrier == Barrier.CALLING) {
             code.visitInsn(Opcodes.DUP);

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class TouchRules {
     private static final String ATOMIC = "Ldev/reknit/Atomic;";
 
-    /** Prefixes of classes that change none of their arguments: loggers, checks, language runtimes, and Reknit. */
+    /**
+     * Prefixes of classes that change none of their arguments: arrays ({@code [}), loggers, checks, language runtimes,
+     * and Reknit.
+     */
     private static final List<String> HARMLESS = words("""
             [ org/slf4j/ org/apache/logging/ org/apache/log4j/ org/apache/commons/logging/ org/jboss/logging/
             java/util/logging/ java/lang/System java/util/regex/ java/time/ java/util/concurrent/locks/
@@ -156,7 +159,7 @@ final class TouchRules {
         } else if (InjectedFields.startsWithAny(owner, COLLECTION_LIBRARIES)) {
             Arrays.fill(barriers, Barrier.WRITING);
             barriers[0] = Barrier.CALLING;
-        } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
+        } else if (!escapes.callsOwnNest(opcode, owner, name, descriptor)) {
             chooseForApplication(owner, name, descriptor, barriers);
         }
         barriers[0] = receiverBarrier(opcode, owner, name, barriers[0]);
@@ -202,11 +205,12 @@ final class TouchRules {
         return isNeeded ? chosen : Barrier.NONE;
     }
 
+    /** Returns whether a class has a static field through which its static methods may reach state. */
     private boolean hasStaticState(String owner) {
-        boolean isKnown = RawClassFile.isPlatform(owner)
+        boolean isAssumedStateless = RawClassFile.isPlatform(owner)
                 || owner.startsWith("dev/reknit/runtime/")
                 || InjectedFields.startsWithAny(owner, COLLECTION_LIBRARIES);
-        ClassModel callee = isKnown ? null : index.find(owner).orElse(null);
+        ClassModel callee = isAssumedStateless ? null : index.find(owner).orElse(null);
         if (callee == null || (callee.access() & Opcodes.ACC_ENUM) != 0) {
             return false;
         }
@@ -236,7 +240,9 @@ final class TouchRules {
             Arrays.fill(barriers, Barrier.ESCAPING);
         } else {
             Arrays.fill(barriers, Barrier.PASSING);
-            barriers[0] = owner.equals(type.name()) || nest.hasMark(owner) ? Barrier.NONE : Barrier.CALLING;
+            // This class and the tracked or saveable classes of its nest are woven with barriers of their own.
+            boolean hasOwnBarriers = owner.equals(type.name()) || nest.hasMark(owner);
+            barriers[0] = hasOwnBarriers ? Barrier.NONE : Barrier.CALLING;
         }
     }
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A class whose instances log the changes of their fields. Each state field is either <i>logged</i>, so that a barrier
  * writes its old value to the undo log, or <i>copied</i> for the rollback because code without barriers can use it.
- * {@link FieldChoice} decides that.
+ * {@link FieldChoice} decides that. The <i>keeper</i> is the change tracker of the durable object that contains an
+ * instance, and the <i>mark</i> is the generated field that links the instance to it.
  *
  * @param name the internal name
  * @param trackedSuperclass the internal name of the nearest tracked superclass; null if there is none
@@ -69,9 +70,9 @@ public record TrackedClass(
 
     /** Returns the access flags that make a generated method callable by every class that can access a logged field. */
     int generatedMethodAccess() {
-        boolean inherited =
+        boolean isOpenToSubclasses =
                 fieldsOpenToOtherNests().stream().anyMatch(each -> (each.access() & Opcodes.ACC_PROTECTED) != 0);
-        return Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (inherited ? Opcodes.ACC_PROTECTED : 0);
+        return Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (isOpenToSubclasses ? Opcodes.ACC_PROTECTED : 0);
     }
 
     /** Returns the logged field with a name and type, or null if there is none. */

@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of classes that can access each other's private members, and are therefore tracked together.
+ * A group of classes that can access each other's private members, and are therefore tracked together. The <i>mark</i>
+ * is a generated field that links an object to the durable object that contains it.
  *
  * @param members the classes whose instances log their changes, by internal name; enums, records and interfaces are
  *     excluded, although their code has barriers too
@@ -26,7 +27,7 @@ public record TrackedNest(
         Map<MemberReference, TrackedClass> foreignFields) {
     /** Creates a nest that runs on any Java version that its class files allow. */
     public TrackedNest(Map<String, TrackedClass> members, Set<String> inheritingMark) {
-        this(members, Map.of(), inheritingMark, 0, Map.of());
+        this(members, /* saved= */ Map.of(), inheritingMark, /* minJavaVersion= */ 0, /* foreignFields= */ Map.of());
     }
 
     /** Returns a copy with these saveable classes. */

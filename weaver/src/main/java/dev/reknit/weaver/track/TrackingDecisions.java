@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * that are not tracked are copied for a rollback. Thread-safe.
  *
  * <p>An <i>owner</i> is a class with checkpointed state, and the types in that state are <i>owned</i>. A nest is
- * tracked if one of its classes is an owner or is owned; {@link NestDecider} makes that decision. A class has
- * <i>passed</i> if it was finally left untracked. A <i>helper</i> is a class that is rewritten to read the time and
- * random values through the journal ({@link Helpers}).
+ * tracked if one of its classes is an owner or is owned; {@link NestDecider} makes that decision, and {@link Decisions}
+ * records it. A class has <i>passed</i> if it was left untracked, which is final. A <i>helper</i> is a class that is
+ * rewritten to read the time and random values through the journal ({@link Helpers}).
  *
  * <p>Owned types are discovered class by class, and each decision is made once. A class that has passed before its
  * owner was seen stays unwoven, and so does its nest, unless the class is {@linkplain NestIndependence independent} of
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * class. Weaving a class again when its owner appears is impossible, since fields cannot be added to a loaded class.
  *
  * <p>A build starts with {@link #survey}. Then each class goes to {@link #letPass} if the weaver's quick test rejects
- * it, to {@link #woven} if it is already woven, and otherwise to {@link #nest}. The other methods serve the later
- * passes and the report.
+ * it, to {@link #registerWoven} if it is already woven, and otherwise to {@link #nest}. The other methods serve the
+ * later passes and the report.
  */
 public final class TrackingDecisions {
     /** The oldest supported class file version. Older versions have no class constants. */
@@ -46,7 +46,7 @@ public final class TrackingDecisions {
     private final ClassIndex index;
     private final Scope scope;
     /** The types known so far to occur in checkpointed state. Grows with each tracked nest. */
-    private final OwnedTypes types;
+    private final OwnedTypes ownedTypes;
 
     private final Decisions decisions = new Decisions();
     /** Describes the decisions for the weave report. */
@@ -56,7 +56,9 @@ public final class TrackingDecisions {
     /** The additional decisions for durable state: saved types, helpers and workflow classes. */
     private final Saving saving;
 
+    /** Finds the classes that need barriers because they access fields of other nests. */
     private final OutsideFieldAccess outsideAccess;
+
     private final NestDecider decider;
 
     /** The set of classes that the decisions cover. */
@@ -114,7 +116,7 @@ public final class TrackingDecisions {
             return false;
         }
 
-        /** Returns whether a class is left for another weaver to weave. */
+        /** Returns whether a class is left to AspectJ. */
         boolean isLeft(byte[] classFile);
 
         /**
@@ -130,11 +132,11 @@ public final class TrackingDecisions {
         this.index = index;
         this.scope = scope;
         LibraryClasses libraries = new LibraryClasses(index, scope);
-        this.types = new OwnedTypes(index, OwnedTypes.TRACKED, libraries);
+        this.ownedTypes = new OwnedTypes(index, OwnedTypes.TRACKED, libraries);
         this.explanations = new TrackingExplanations(index, scope, decisions);
         this.saving = new Saving(index, scope, decisions, libraries);
         this.outsideAccess = new OutsideFieldAccess(index, scope, decisions);
-        this.decider = new NestDecider(index, scope, decisions, types, saving, outsideAccess);
+        this.decider = new NestDecider(index, scope, decisions, ownedTypes, saving, outsideAccess);
     }
 
     /** Creates decisions that cover all classes that an index finds. */
@@ -149,9 +151,9 @@ public final class TrackingDecisions {
      * @param near the first place to search for the class files of supertypes
      */
     public boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
-        return types.mayConcern(classFile, near)
+        return ownedTypes.mayConcern(classFile, near)
                 || outsideAccess.mayConcern(classFile)
-                || saving.helpers().offer(classFile);
+                || saving.helpers().scheduleIfHelper(classFile);
     }
 
     /** Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, and must be woven. */
@@ -161,15 +163,15 @@ public final class TrackingDecisions {
 
     /**
      * Registers a class that is already woven. If it is tracked, its subclasses are owned, and its untracked
-     * superclasses stay unwoven.
+     * superclasses stay unwoven, because its generated methods do not call those that tracking would add to them.
      */
-    public void woven(ClassModel type) {
-        saving.woven(type);
+    public void registerWoven(ClassModel type) {
+        saving.registerWoven(type);
         if (!Names.isTracked(type)) {
             letPass(type.name());
             return;
         }
-        types.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
+        ownedTypes.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
         ClassModel ancestor = type;
         for (int steps = 0; ancestor != null && ancestor.superName() != null && steps < MAX_SUPERCLASSES; steps++) {
             String name = ancestor.superName();
@@ -186,17 +188,17 @@ public final class TrackingDecisions {
      * @param mayBeCheckpointed a quick test of whether a class file may have a checkpointed method
      */
     public Survey survey(Plans plans, Predicate<byte[]> mayBeCheckpointed) {
-        return new Survey(types, saving, outsideAccess, plans, index, mayBeCheckpointed);
+        return new Survey(ownedTypes, saving, outsideAccess, plans, index, mayBeCheckpointed);
     }
 
     /**
-     * Returns the tracked nest of a class, or null if it is not tracked. The caller must weave the class with that
-     * nest, or else {@linkplain #letPass leave it unwoven}.
+     * Decides on a class, and returns its tracked nest, or null if it is not tracked. The caller must weave the class
+     * with that nest, or else {@linkplain #letPass leave it unwoven}.
      */
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
         // First register the class as a possible helper, and the types that its workflows record.
-        boolean unused = saving.helpers().offer(classFile);
-        saving.addWorkflowTypes(type, types);
+        boolean unused = saving.helpers().scheduleIfHelper(classFile);
+        saving.addWorkflowTypes(type, ownedTypes);
         return decider.decide(type, classFile, plans);
     }
 
@@ -223,20 +225,20 @@ public final class TrackingDecisions {
      * @param nest the class's tracked nest; null if the class itself was woven earlier
      * @param logsEffects whether its journal holds redo records, rather than calls
      */
-    public List<Failure> outdated(
+    public List<Failure> outdatedPartProblems(
             ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans, boolean logsEffects) {
-        return saving.outdated(type, classFile, nest, plans, logsEffects);
+        return saving.outdatedPartProblems(type, classFile, nest, plans, logsEffects);
     }
 
     /**
      * Returns the warnings about unwoven classes in the state of a class that has checkpointed methods, but is not
      * durable.
      */
-    public List<Failure> unwoven(ClassModel type, byte[] classFile, Plans plans) {
+    public List<Failure> unwovenPartWarnings(ClassModel type, byte[] classFile, Plans plans) {
         if (plans.checkpointed(type, classFile).isEmpty()) {
             return List.of();
         }
-        Outdated outdated = new Outdated(index, type, /* wasSkipped= */ any -> false, types.libraries()::contains);
+        Outdated outdated = new Outdated(index, type, /* wasSkipped= */ any -> false, ownedTypes.libraries()::contains);
         return outdated.ofRolledBackClass(
                 plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
     }
@@ -270,7 +272,7 @@ public final class TrackingDecisions {
 
     /** Returns a warning if a class is woven as state only because of its package, once for each pattern; else null. */
     public @Nullable Problem packageRuleWarning(ClassModel type) {
-        String pattern = type.isInterface() ? null : types.libraries().packageRulePattern(type);
+        String pattern = type.isInterface() ? null : ownedTypes.libraries().packageRulePattern(type);
         if (pattern == null || !reportedPatterns.add(pattern)) {
             return null;
         }
@@ -298,7 +300,7 @@ public final class TrackingDecisions {
      * @param nest its tracked nest; null if it is untracked, or was woven earlier
      * @param checkpointed whether it has a checkpointed method
      */
-    public List<StateField> account(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
+    public List<StateField> describeState(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
         return explanations.of(type, nest, checkpointed);
     }
 
@@ -309,11 +311,15 @@ public final class TrackingDecisions {
      */
     public List<ClassReport.Role> roles(ClassModel type, boolean isOwner, boolean isOnlyRolledBack) {
         return explanations.roles(
-                type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), types.libraries(), isOnlyRolledBack);
+                type,
+                isOwner ? StateTypes.of(type, index).declared() : Set.of(),
+                ownedTypes.libraries(),
+                isOnlyRolledBack);
     }
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */
-    public static List<StateField> accountWithout(ClassModel type, ClassIndex index) {
-        return new StateAccount(index, name -> false, true).ofCopied(type, "tracking is switched off");
+    public static List<StateField> describeStateWithoutTracking(ClassModel type, ClassIndex index) {
+        return new StateAccount(index, /* logsChanges= */ name -> false, /* checkpointed= */ true)
+                .ofCopied(type, "tracking is switched off");
     }
 }

@@ -50,16 +50,26 @@ public final class TrackingRewriter extends ClassVisitor {
     private final @Nullable SavedClass saved;
 
     private final ClassIndex index;
+    /** Tells where an array or another object reaches code without barriers. */
     private final Escapes escapes;
+
+    /** Recognizes the state fields that are not logged, such as public ones. */
     private final OpenFields openFields;
+
+    /** Routes method references, and calls that return views of collections, through generated methods. */
     private final ReferenceBridges bridges;
     /** The result of a dry run. It has a {@link Scan.Found} for each method that needs barriers. */
     private final Scan scan;
 
+    /** The creations of collections that stay untracked, because they are not for state fields. */
     private final PlainCreations plainCreations;
+
+    /** Makes stream collectors create tracked collections, but only if {@link #before} lets it scan the class. */
     private final CollectorSites collectors;
+
+    /** The {@code serialVersionUID} to add, so that the new members do not change it; null if none is needed. */
     private final @Nullable Long serialVersion;
-    /** The fields whose comparators or clocks a constructor names; filled while the constructors are visited. */
+    /** The fields whose comparators or clocks are saved by the field's name; filled as the constructors are visited. */
     private final Set<String> namedFields = new HashSet<>();
 
     /**
@@ -110,6 +120,7 @@ public final class TrackingRewriter extends ClassVisitor {
         if (tracking.saved != null && tracking.saved.allowlist() != null) {
             next.makeDurable(tracking.saved.allowlist());
         }
+        // Collectors stay as they are where calls are replayed, because a hash of the tracked writes verifies a replay.
         if (!nest.saved().isEmpty() && !next.logsCalls()) {
             classFile.accept(tracking.collectors, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         }
@@ -155,7 +166,7 @@ public final class TrackingRewriter extends ClassVisitor {
     public @Nullable FieldVisitor visitField(
             int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
         FieldVisitor field = super.visitField(access, name, descriptor, signature, value);
-        InjectedFields.annotate(type, name, field);
+        InjectedFields.annotate(type, name, field); // Adds @Ephemeral if a container injects the field.
         return field;
     }
 
@@ -222,6 +233,7 @@ public final class TrackingRewriter extends ClassVisitor {
         return plainCreations.around(creations(next, name.equals("<init>")), next, name, descriptor);
     }
 
+    /** Returns the visitor that replaces new JDK collections, followed by the one that handles {@code clone()}. */
     private Creations creations(MethodVisitor next, boolean isConstructor) {
         return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor);
     }
@@ -240,6 +252,7 @@ public final class TrackingRewriter extends ClassVisitor {
         classFile.accept(new ScopedBodies(), ClassReader.EXPAND_FRAMES);
         bridges.write(cv);
         if (escapes.touches().isEnabled() && !type.isInterface()) {
+            // Tells the runtime that this class reports the objects that it passes to code without barriers.
             addConstant(Opcodes.ACC_SYNTHETIC, Marks.TOUCHES, "Z", 1);
         }
         if (tracked != null) {

@@ -69,25 +69,26 @@ final class WorkflowClasses {
         return validClassFile != null && needsRewriter(validClassFile);
     }
 
-    private boolean needsRewriter(RawClassFile pool) {
-        String name = pool.name();
+    private boolean needsRewriter(RawClassFile classFile) {
+        String name = classFile.name();
         if (name == null) {
             return false;
         }
-        boolean isCopyingRecord = isRecordThatCopiesSetOrMap(pool);
-        boolean isRelevant = isCopyingRecord || callsStep(pool) || declaresWorkflowOrStep(pool);
-        if (!isRelevant || isAlreadyRewritten(pool) || !scope.covers(name)) {
+        boolean isCopyingRecord = isRecordThatCopiesSetOrMap(classFile);
+        boolean isRelevant = isCopyingRecord || callsStep(classFile) || declaresWorkflowOrStep(classFile);
+        if (!isRelevant || isAlreadyRewritten(classFile) || !scope.covers(name)) {
             return false;
         }
+        // A record of any library counts, as long as workflows are possible at all.
         return isOfApplication(name) || (isCopyingRecord && index.find(ENGINE).isPresent());
     }
 
-    private static boolean declaresWorkflowOrStep(RawClassFile pool) {
-        return pool.hasTextBeginning(List.of(WorkflowMethods.WORKFLOW, WorkflowMethods.STEP));
+    private static boolean declaresWorkflowOrStep(RawClassFile classFile) {
+        return classFile.hasTextBeginning(List.of(WorkflowMethods.WORKFLOW, WorkflowMethods.STEP));
     }
 
-    private static boolean isAlreadyRewritten(RawClassFile pool) {
-        return pool.hasTextBeginning(List.of(Marks.WORKFLOW_HOOKS, Marks.COPY_OF));
+    private static boolean isAlreadyRewritten(RawClassFile classFile) {
+        return classFile.hasTextBeginning(List.of(Marks.WORKFLOW_HOOKS, Marks.COPY_OF));
     }
 
     private boolean isOfApplication(String name) {
@@ -99,9 +100,9 @@ final class WorkflowClasses {
         return false;
     }
 
-    private static boolean isRecordThatCopiesSetOrMap(RawClassFile pool) {
-        if (WorkflowRewriter.RECORD.equals(pool.superName())) {
-            for (MemberReference each : pool.interfaceMethods()) {
+    private static boolean isRecordThatCopiesSetOrMap(RawClassFile classFile) {
+        if (WorkflowRewriter.RECORD.equals(classFile.superName())) {
+            for (MemberReference each : classFile.interfaceMethods()) {
                 if (WorkflowRewriter.isCopy(each.owner(), each.name())) {
                     return true;
                 }
@@ -110,9 +111,9 @@ final class WorkflowClasses {
         return false;
     }
 
-    private boolean callsStep(RawClassFile pool) {
+    private boolean callsStep(RawClassFile classFile) {
         return !steps.isEmpty()
-                && Stream.concat(pool.methods().stream(), pool.interfaceMethods().stream())
+                && Stream.concat(classFile.methods().stream(), classFile.interfaceMethods().stream())
                         .anyMatch(each -> steps.contains(each.name() + each.descriptor()));
     }
 }

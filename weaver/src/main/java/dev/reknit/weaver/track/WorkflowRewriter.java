@@ -22,9 +22,14 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last pass over one of the {@link WorkflowClasses}. It passes the receiver of each call of a step through the
- * runtime, which replaces a mock; lets the constructor of a record keep the order of the sets and maps that it copies;
- * and adds the {@link ConstantPatches} of workflows as a constant.
+ * The last pass over one of the {@link WorkflowClasses}. It makes three independent changes:
+ *
+ * <ul>
+ *   <li>The receiver of each call of a step goes through the runtime, which replaces a mock.
+ *   <li>The constructor of a record keeps the order of the sets and maps that it copies. The order of the JDK's copies
+ *       differs between runs of the JVM, so a replayed workflow would iterate differently.
+ *   <li>The {@link ConstantPatches} of workflows are added as a constant.
+ * </ul>
  */
 public final class WorkflowRewriter extends ClassVisitor {
     static final String RECORD = "java/lang/Record";
@@ -73,7 +78,7 @@ public final class WorkflowRewriter extends ClassVisitor {
         }
     }
 
-    /** Returns a visitor that collects a class, and passes it on rewritten. */
+    /** Returns a visitor to put before {@code next}. It collects a whole class, and passes it on rewritten. */
     public static ClassVisitor before(ClassVisitor next, ClassModel type, ClassIndex index, Set<String> knownSteps) {
         ClassWriter collected = new ClassWriter(0);
         return new ClassVisitor(OpenedClassReader.ASM_API, collected) {
@@ -100,12 +105,11 @@ public final class WorkflowRewriter extends ClassVisitor {
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
-        return (access & Opcodes.ACC_BRIDGE) != 0
-                ? next
-                : new CallRewriter(
-                        next,
-                        localCounts.getOrDefault(name + descriptor, 0),
-                        name.equals("<init>") && RECORD.equals(type.superName()));
+        if ((access & Opcodes.ACC_BRIDGE) != 0) {
+            return next; // A bridge only forwards a call to the same receiver.
+        }
+        boolean isRecordConstructor = name.equals("<init>") && RECORD.equals(type.superName());
+        return new CallRewriter(next, localCounts.getOrDefault(name + descriptor, 0), isRecordConstructor);
     }
 
     @Override
@@ -146,10 +150,7 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     private final class CallRewriter extends MethodVisitor {
         private final int firstFreeLocal;
-        /**
-         * Whether this is a record's constructor. Its {@code copyOf} calls go to an {@link OrderedCopy}, so that a
-         * replayed workflow iterates in the recorded order.
-         */
+        /** Whether this is a record's constructor, whose {@code copyOf} calls go to an {@link OrderedCopy}. */
         private final boolean ordersCopies;
 
         private int usedLocals;

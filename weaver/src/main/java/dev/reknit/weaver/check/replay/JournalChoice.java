@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <em>calls</em>, which recovery replays.
  *
  * @param reason why the class logs calls; null if it logs effects
- * @param inferred whether the reason was inferred from code or from other classes, rather than stated by an annotation
+ * @param inferred whether the reason was inferred from code or from other classes, rather than stated by an
+ *     annotation. Only such a choice gets a warning
  * @param fallback whether the class logs calls only because redo records cannot represent its state
  * @param hazards for a class that logs effects, the problems it would have if it logged calls
  */
@@ -101,7 +102,8 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     /**
      * Chooses effects, unless there is a reason to log calls. The first reason found counts: an annotation, the
      * superclass, state that was woven without the necessary barriers, or state that only replay can restore. A class
-     * that is already woven keeps its mode.
+     * that is already woven keeps its mode. It does not fall back to calls now, and is not warned of missing barriers,
+     * since its own weaving has made the choice.
      */
     private static JournalChoice choose(Subject durable, List<MethodModel> journaled) {
         ClassModel type = durable.type();
@@ -150,7 +152,10 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                 : null;
     }
 
-    /** Returns the choice to log calls if a durable superclass logs them; otherwise effects. */
+    /**
+     * Returns the choice to log calls if a durable superclass logs them; otherwise effects. A woven superclass
+     * that lacks barriers gets no warning itself, so that reason is marked as inferred here, to warn the subclass.
+     */
     private static JournalChoice inheritedChoice(Subject durable) {
         ClassIndex index = durable.index();
         List<ClassModel> classes = index.withSuperclasses(durable.type());

@@ -101,13 +101,14 @@ final class ConstructorCreations extends MethodVisitor {
 
     @Override
     public void visitLabel(Label label) {
-        hasJoinedSinceCall |= pendingJumpTargets.remove(label);
+        boolean isJumpTarget = pendingJumpTargets.remove(label);
+        hasJoinedSinceCall |= isJumpTarget;
     }
 
     @Override
     public void visitInsn(int opcode) {
         if (opcode == Opcodes.RETURN) {
-            pendingJumpTargets.add(new Label()); // An early return skips all that follows.
+            pendingJumpTargets.add(new Label()); // An early return skips all that follows, like a jump to nowhere.
         } else if (opcode == Opcodes.ACONST_NULL) {
             created = null;
         }

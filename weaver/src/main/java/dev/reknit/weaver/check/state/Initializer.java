@@ -28,7 +28,10 @@ public record Initializer(List<Instruction> code) {
                 .toList();
     }
 
-    /** Returns whether the expression derives a clock from another. Such a clock is saved by the name of its field. */
+    /**
+     * Returns whether the expression derives a clock from another. Such a clock is saved by the name of its field. Here
+     * and below, the last instruction but one yields the value.
+     */
     boolean derivesClock() {
         return code.size() > 1
                 && code.get(code.size() - 2).operand() instanceof Member call

@@ -126,20 +126,21 @@ final class InitializerScan extends MethodVisitor {
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         Member field = new Member(owner, name, descriptor, false);
         int size = Type.getType(descriptor).getSize();
-        boolean own = owner.equals(type.name());
+        boolean isOwnField = owner.equals(type.name());
         if (opcode == Opcodes.GETSTATIC && (isAllowed(owner) || isEnumConstant(field))) {
             append(opcode, field, /* popped= */ 0, /* pushed= */ size);
-        } else if (own && opcode == Opcodes.GETFIELD && isThisOnTop && !forSavedFields) {
+        } else if (isOwnField && opcode == Opcodes.GETFIELD && isThisOnTop && !forSavedFields) {
             // The initializer reads another field, which is the only use of "this" that it may make.
             isThisOnTop = false;
             append(opcode, field, /* popped= */ 1, /* pushed= */ size);
-        } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstUnconditionalWrite(name)) {
+        } else if (isOwnField && opcode == Opcodes.PUTFIELD && depth == size && isFirstUnconditionalWrite(name)) {
             // Only the value is above the candidate's "this", so this write completes the initializer.
             code.add(new Instruction(opcode, field));
             assigned.put(name, new Initializer(List.copyOf(code)));
             reset();
         } else {
-            if (own && (!forSavedFields || opcode == Opcodes.PUTFIELD)) {
+            // A write excludes any field; a read excludes only a transient one.
+            if (isOwnField && (!forSavedFields || opcode == Opcodes.PUTFIELD)) {
                 usedOtherwise.add(name);
                 findings.excluded.add(name);
             }

@@ -54,7 +54,8 @@ public final class StateWalk {
     /** The uses that were inspected as hidden. They are inspected again if the search also reaches them openly. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
 
-    // The components of stateTypes().
+    // The components of stateTypes(): the classes that fields and elements declare, their superclasses, the enums, and
+    // those of the first two kinds that are not hidden.
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
     private final Set<String> enums = new LinkedHashSet<>();
@@ -204,7 +205,8 @@ public final class StateWalk {
     /** Applies the rules for stored state, if the state is stored, and then those for capture. */
     private void visitClass(Step step, TypeUse.Named use) {
         String name = use.name();
-        if (isStored() && settleByStorageRules(step, name)) {
+        boolean isSettled = isStored() && applyStorageRules(step, name);
+        if (isSettled) {
             return;
         }
         Verdict verdict = verdicts.ofCapture(name);
@@ -221,7 +223,7 @@ public final class StateWalk {
     }
 
     /** Reports a class that cannot be stored. Returns true if the class needs no further inspection. */
-    private boolean settleByStorageRules(Step step, String name) {
+    private boolean applyStorageRules(Step step, String name) {
         if (goal == Goal.RECORD && verdicts.hasCodec(name)) {
             return true; // The codec records the whole value, so its fields do not matter.
         }
@@ -238,7 +240,7 @@ public final class StateWalk {
     }
 
     private @Nullable String whyNotRecorded(Step step, String name) {
-        // The search reaches a field only after it has inspected a class.
+        // While no class has been inspected, no field has been reached, so this is the root value or an element of it.
         boolean isValueOrItsElement = !step.isSupertype() && seen.isEmpty();
         return isValueOrItsElement && Lambdas.isTask(name)
                 ? "which is code"
@@ -287,7 +289,8 @@ public final class StateWalk {
 
     /** Adds a class to the results, and its supertypes and state fields to the search, once for each use. */
     private void inspectClass(Step step, TypeUse.Named use, ClassModel type) {
-        if (!markSeen(step, use)) {
+        boolean isFirstInspection = markSeen(step, use);
+        if (!isFirstInspection) {
             return;
         }
         Signatures.Declaration declaration = Signatures.of(type);

@@ -21,11 +21,12 @@ import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Warns of transient fields in a durable state that a constructor sets, because objects are recovered from a checkpoint
- * without running a constructor.
+ * Warns of the transient fields of parts that are empty after recovery. Either the class writes them to its serialized
+ * form, which is not used for a woven class, or a constructor sets them, which recovery does not run.
  */
 public final class TransientFields {
     public static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
+    /** The descriptor of the constructor that weaving adds, with copies of the initializers that recovery can run. */
     private static final String RECOVERY_CONSTRUCTOR = "(" + Type.getDescriptor(StateReader.class) + ")V";
 
     private TransientFields() {}
@@ -38,7 +39,8 @@ public final class TransientFields {
                         .flatMap(each -> durable.index().find(each).stream())
                         .toList();
         for (ClassModel each : types) {
-            Subject part = new Subject(each, null, null, durable.annotation(), durable.index());
+            Subject part =
+                    new Subject(each, /* method= */ null, /* field= */ null, durable.annotation(), durable.index());
             Set<String> serialized = application.weaves(each) && !DurableCheck.isDurable(part)
                     ? serialized(each, durable.index())
                     : Set.of();
@@ -77,12 +79,7 @@ public final class TransientFields {
                 return Set.of();
             }
             if (each.name().equals("writeObject") || each.name().equals("writeExternal")) {
-                new CodeUses(index)
-                        .of(new Use(false, type.name(), each.name(), each.descriptor())).stream()
-                                .filter(use -> use.isField() && use.owner().equals(type.name()))
-                                .flatMap(use -> type.field(use.name()).stream())
-                                .filter(field -> field.role() == FieldRole.TRANSIENT)
-                                .forEach(field -> fields.add(field.name()));
+                addTransientsUsedBy(each, type, new CodeUses(index), fields);
             }
         }
         return fields;
@@ -101,8 +98,9 @@ public final class TransientFields {
                     || !UnwovenClasses.dropsTransients(type, part.type(), application)) {
                 break;
             }
-            Set<String> written = new TreeSet<>();
-            Set<String> initialized = new TreeSet<>(
+            Set<String> setByConstructors = new TreeSet<>();
+            // A woven class already has its recovery constructor, which the loop reads instead.
+            Set<String> setByRecovery = new TreeSet<>(
                     type.isWoven()
                             ? Set.of()
                             : TransientInitializers.of(type, part.index()).keySet());
@@ -112,18 +110,23 @@ public final class TransientFields {
                 }
                 if (method.name().equals("<init>")
                         && type.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT)) {
-                    Set<String> into = method.descriptor().equals(RECOVERY_CONSTRUCTOR) ? initialized : written;
-                    code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
-                            .filter(each -> each.isField() && each.owner().equals(type.name()))
-                            .flatMap(each -> type.field(each.name()).stream())
-                            .filter(each -> each.role() == FieldRole.TRANSIENT)
-                            .forEach(each -> into.add(each.name()));
+                    Set<String> into =
+                            method.descriptor().equals(RECOVERY_CONSTRUCTOR) ? setByRecovery : setByConstructors;
+                    addTransientsUsedBy(method, type, code, into);
                 }
             }
-            written.removeAll(initialized);
-            unset.addAll(written);
+            setByConstructors.removeAll(setByRecovery);
+            unset.addAll(setByConstructors);
         }
         return unset;
+    }
+
+    private static void addTransientsUsedBy(MethodModel method, ClassModel type, CodeUses code, Set<String> into) {
+        code.of(new Use(/* isField= */ false, type.name(), method.name(), method.descriptor())).stream()
+                .filter(use -> use.isField() && use.owner().equals(type.name()))
+                .flatMap(use -> type.field(use.name()).stream())
+                .filter(field -> field.role() == FieldRole.TRANSIENT)
+                .forEach(field -> into.add(field.name()));
     }
 
     /**
@@ -134,11 +137,12 @@ public final class TransientFields {
         String descriptor = "L" + part.name() + ";";
         Predicate<FieldModel> isRestoredInPlace =
                 each -> each.isFinal() && each.descriptor().equals(descriptor);
-        Stream<FieldModel> others = types.stream()
+        Stream<FieldModel> otherStateFields = types.stream()
                 .flatMap(type -> type.fields().stream()
                         .filter(each -> State.has(each)
                                 && !(type.name().equals(durable.name()) && isRestoredInPlace.test(each))));
+        // The generic signature is searched too, so that a List<Part> counts as a reference to the part.
         return durable.fields().stream().noneMatch(isRestoredInPlace)
-                || others.anyMatch(each -> (each.descriptor() + each.signature()).contains(descriptor));
+                || otherStateFields.anyMatch(each -> (each.descriptor() + each.signature()).contains(descriptor));
     }
 }

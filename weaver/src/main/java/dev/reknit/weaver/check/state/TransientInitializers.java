@@ -13,16 +13,17 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the initializers of transient fields that can also run for a recovered object, such as {@code new
- * ReentrantLock()}. Every constructor must run the same initializer unconditionally, and must not use the field in any
- * other way. The initializer may consist of constants, utility classes of the JDK, and other fields that have such an
- * initializer.
+ * Finds the field initializers that recovery can run without a constructor, such as {@code new ReentrantLock()}. Every
+ * constructor must run the same initializer unconditionally. There are two searches:
  *
- * <p>A field that the class compares with null stays null, and a boolean field that the class assigns stays false,
- * because code relies on these defaults to detect that it has to rebuild something.
- *
- * <p>The {@code ofSaved} methods apply the same search to saved fields. Their initializers may call any code, but must
- * use neither the object nor a constructor argument.
+ * <ul>
+ *   <li>{@link #of} is for transient fields. The initializer may consist of constants, utility classes of the JDK, and
+ *       other fields that have such an initializer, and no constructor may use the field in another way. A field that
+ *       the class compares with null stays null, and a boolean field that it assigns stays false, because code relies
+ *       on these defaults to detect that it has to rebuild something.
+ *   <li>{@link #ofSaved} is for saved fields. The initializer may call any code, but must use neither the object nor a
+ *       constructor argument.
+ * </ul>
  *
  * <p>{@link InitializerScan} finds the initializers in each constructor, and this class keeps those that all share.
  */
@@ -32,10 +33,7 @@ public final class TransientInitializers {
     private final ClassIndex index;
     private final InitializerScan.Findings findings = new InitializerScan.Findings();
 
-    /**
-     * Whether this instance looks for the initializers of saved fields, which may run any code but must not use the
-     * object.
-     */
+    /** Whether this is the search for saved fields, rather than for transient ones. */
     private final boolean ofSaved;
 
     private TransientInitializers(ClassModel type, ClassIndex index, boolean ofSaved) {

@@ -112,7 +112,7 @@ public record UnsupportedState(
             Set<String> failingOnceSet) {
         ClassIndex index = durable.index();
         for (Creation creation : ConstructorCreations.of(type, index)) {
-            String problem = problem(type, creation, index, report);
+            String problem = describeIfUnsaveable(type, creation, index, report);
             if (problem != null) {
                 boolean isSet = ConstructorCreations.isAlwaysSet(type, creation.field(), index)
                         && isAlwaysPresent(type, durable);
@@ -130,7 +130,7 @@ public record UnsupportedState(
     }
 
     /** Describes a field whose new object cannot be saved; null if the object can be saved. */
-    private static @Nullable String problem(
+    private static @Nullable String describeIfUnsaveable(
             ClassModel type, Creation creation, ClassIndex index, ObstacleReport report) {
         // An already woven class creates tracked subclasses in place of the JDK's collections.
         boolean isSupported = RawClassFile.isPlatform(creation.created())
@@ -140,12 +140,13 @@ public record UnsupportedState(
             return null;
         }
         List<ClassModel> classes = index.withSuperclasses(value);
-        String base =
+        String jdkSuperclass =
                 Display.dotted(String.valueOf(classes.get(classes.size() - 1).superName()));
         String setTo = "is set to a " + value.binaryName();
-        if (base.startsWith("java.") && !CapturableTypes.holdsNothing(base)) {
-            String problem = setTo + ", which extends " + base + " and inherits its state, so it cannot be saved";
-            return report.inField(type, creation.field(), problem, Remedies.forSubclassOf(base));
+        if (jdkSuperclass.startsWith("java.") && !CapturableTypes.holdsNothing(jdkSuperclass)) {
+            String problem =
+                    setTo + ", which extends " + jdkSuperclass + " and inherits its state, so it cannot be saved";
+            return report.inField(type, creation.field(), problem, Remedies.forSubclassOf(jdkSuperclass));
         }
         // With any other superclass, a local class may inherit a library's serialized form, so the runtime decides.
         boolean extendsJdkClassDirectly = classes.size() == 1;
@@ -168,9 +169,9 @@ public record UnsupportedState(
     /** Adds a finding if a class of another module or of a dependency is unwoven, and can be saved only if woven. */
     private static void addIfWeavingIsMissing(ClassModel type, ClassIndex index, List<String> findings) {
         boolean staysUnwoven = index.origin(type.name()).isOutOfReach() && !Application.isWovenAsState(type);
-        String failure = staysUnwoven ? UnwovenClasses.whyUnsaveable(type, index) : null;
-        if (failure != null) {
-            findings.add("its state has the unwoven class " + type.binaryName() + ", " + failure + "; "
+        String whyUnsaveable = staysUnwoven ? UnwovenClasses.whyUnsaveable(type, index) : null;
+        if (whyUnsaveable != null) {
+            findings.add("its state has the unwoven class " + type.binaryName() + ", " + whyUnsaveable + "; "
                     + UnwovenClasses.WEAVE_MODULE);
         }
     }

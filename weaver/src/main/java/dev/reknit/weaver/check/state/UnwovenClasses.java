@@ -38,8 +38,8 @@ public final class UnwovenClasses {
             Opcodes.DCONST_0,
             Opcodes.PUTFIELD);
 
-    /** Matches helper types, which cannot be saved and contain no application data. */
-    private static final Pattern HELPERS = Pattern.compile(
+    /** Matches utility types, such as formats and functions, which cannot be saved and contain no application data. */
+    private static final Pattern UTILITY_TYPES = Pattern.compile(
             "Ljava/(text/\\w+|util/function/\\w+|lang/(Class|Runnable|Thread|reflect/\\w+)|security/MessageDigest);");
 
     /** Matches the signatures of collections of callbacks. */
@@ -177,7 +177,7 @@ public final class UnwovenClasses {
     private static boolean isUnsaveable(FieldModel field) {
         return field.isEphemeral()
                 || !State.isData(field)
-                || HELPERS.matcher(field.descriptor()).matches();
+                || UTILITY_TYPES.matcher(field.descriptor()).matches();
     }
 
     /** Returns whether an initializer assigns null, 0 or false. */
@@ -200,10 +200,10 @@ public final class UnwovenClasses {
             return false;
         }
         boolean found = false;
-        for (ClassModel level : unwovenHierarchy(type, index)) {
-            for (FieldModel each : level.fields()) {
+        for (ClassModel declarer : unwovenHierarchy(type, index)) {
+            for (FieldModel each : declarer.fields()) {
                 if ((each.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_STATIC)) == Opcodes.ACC_TRANSIENT) {
-                    if (!isDerived(level, each, index)) {
+                    if (!isDerived(declarer, each, index)) {
                         return false;
                     }
                     found = true;
@@ -213,9 +213,9 @@ public final class UnwovenClasses {
         return found;
     }
 
-    /** Returns whether a field holds a helper or listeners, or caches the hash code. */
+    /** Returns whether a field holds a utility object or listeners, or caches the hash code. */
     private static boolean isDerived(ClassModel type, FieldModel field, ClassIndex index) {
-        return HELPERS.matcher(field.descriptor()).matches()
+        return UTILITY_TYPES.matcher(field.descriptor()).matches()
                 || LISTENERS.matcher(String.valueOf(field.signature())).matches()
                 || cachesHash(type, field, index);
     }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the steps and undo methods of a class, and checks their overrides. An override of a step is also a step, since
  * each replay would otherwise run it again. An override of a workflow must be annotated itself, because its annotations
  * determine the stored name and key. Workflows, steps and undo methods are together called <i>recorded</i> methods.
+ * An undo method is recorded like a step, so <i>step</i> includes it here, unless the two are contrasted.
  * Not thread-safe.
  */
 public final class RecordedMethods {
@@ -76,7 +77,8 @@ public final class RecordedMethods {
     }
 
     /**
-     * Returns whether a call names a step that is neither private nor static, or an abstract method like a known step.
+     * Returns whether a virtual call may reach a step. The called method is either a step itself, or is abstract and
+     * has the name and descriptor of one of {@code knownSteps}, which may implement it.
      */
     public static boolean mayReachStep(
             String owner, String name, String descriptor, ClassIndex index, Set<String> knownSteps) {
@@ -204,10 +206,12 @@ public final class RecordedMethods {
         }
     }
 
+    /** Returns the subject of an error, which names the ancestor's kind of annotation. */
     private Subject subject(@Nullable MethodModel method, Inherited ancestor) {
         Optional<AnnotationModel> workflow = ancestor.method.annotation(WorkflowMethods.WORKFLOW);
-        AnnotationValues values =
-                new AnnotationValues(workflow.isPresent() ? Workflow.class : Step.class, workflow.orElse(UNDO));
+        AnnotationModel stepWithoutValues = UNDO;
+        AnnotationValues values = new AnnotationValues(
+                workflow.isPresent() ? Workflow.class : Step.class, workflow.orElse(stepWithoutValues));
         return new Subject(type, method, null, values, index);
     }
 
@@ -247,8 +251,9 @@ public final class RecordedMethods {
     }
 
     /**
-     * Returns whether a method overrides an inherited method. Inspecting bridge methods is not enough: they may be in a
-     * superclass, and the code of other classes is not read.
+     * Returns whether a method overrides an inherited method: their parameters are equal, directly, through a bridge,
+     * or once type arguments are substituted. Bridges alone are not enough: they may be in a superclass, and the code
+     * of other classes is not read.
      */
     private boolean overrides(ClassModel owner, MethodModel method, Inherited ancestor) {
         if (!method.name().equals(ancestor.method.name()) || !isVirtual(method)) {
