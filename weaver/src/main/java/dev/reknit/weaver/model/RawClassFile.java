@@ -200,7 +200,7 @@ public final class RawClassFile {
     /**
      * Returns whether a text starts with a prefix, like {@link #hasTextBeginning(String)}. The scan stops at a match.
      * If it reaches the end of the pool instead, it returns false and caches the offsets that the other queries need,
-     * so that the pool is walked only once.
+     * so that the pool is walked only once. Returns false for a truncated file.
      *
      * @param beginning null to match nothing, and so only fill the cache
      */

@@ -344,7 +344,7 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     private void checkMemberLimits() {
-        // A margin for the members that visitEnd may add: two fields besides the constants, and the class initializer.
+        // A margin for members that visitEnd may add, such as serialVersionUID and the class initializer.
         int spareFields = 3;
         int spareMethods = 2;
         int methods = type.methods().size() + attemptGates.size() + stateGates.size() + exclusive.size();

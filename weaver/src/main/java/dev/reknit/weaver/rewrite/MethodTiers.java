@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The modifier {@code synchronized} moves inside the attempts tier, so the monitor is held during an attempt and its
  * commit or rollback, but not between attempts. It goes to the locked tier if there is one, else to the state tier, and
- * else to the body. The method that the outermost tier calls has the <i>inner</i> name; if that is a state tier, the
- * body has the <i>innermost</i> name.
+ * else to the body. The body has the <i>inner</i> name. If a method has both an attempts tier and a state tier, the
+ * state tier has that name instead, and the body has the <i>innermost</i> name.
  */
 final class MethodTiers {
     private static final int FLAGS_KEPT_BY_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
