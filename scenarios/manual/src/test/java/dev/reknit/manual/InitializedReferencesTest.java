@@ -6,9 +6,12 @@ import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
+import dev.reknit.samples.postgres.PostgresServer;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,10 +33,14 @@ class InitializedReferencesTest {
                 [[|Wallet wallet = new Wallet(UUID.randomUUID().toString(), 100);]]
             }
             @Checkpointed[[|(initializeAddedFields = true)]] class Account {
+                @Key final String name;
                 Profile profile;
+                Account(String name) { this.name = name; }
                 @Journaled void open() { profile = new Profile(); }
-                static void create() { new Account().open(); }
-                [[|static Object credit() { return new Account().profile.wallet.credit(); }]]
+                static Account get() { return Checkpoints.get(Account.class, "ann", Account::new); }
+                static void create() { get().open(); }
+                [[|@Checkpointed(readOnly = true) Wallet wallet() { return profile.wallet; }
+                static Object credit() { return get().wallet().credit(); }]]
             }
             """;
 
@@ -53,6 +60,22 @@ class InitializedReferencesTest {
         }
         try (RunningBuild restarted = new RunningBuild(second, crashed)) {
             assertThat(restarted.call("Account", "credit")).isEqualTo(100);
+        }
+    }
+
+    @Test
+    @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+    void constructorArguments_reachOtherInstancesOfASharedStore(@TempDir Path folder) throws Exception {
+        try (PostgresServer database = new PostgresServer("fsync=off")) {
+            Map<String, String> shared = Map.of("type", "jdbc", "url", database.url(), "shared", "on");
+            Build second = RunningBuild.version(folder, ACCOUNT, 2);
+            try (RunningBuild old = new RunningBuild(RunningBuild.version(folder, ACCOUNT, 1), shared);
+                    RunningBuild one = new RunningBuild(second, shared);
+                    RunningBuild other = new RunningBuild(second, shared)) {
+                old.call("Account", "create");
+                assertThat(one.call("Account", "credit")).isEqualTo(100);
+                assertThat(other.call("Account", "credit")).isEqualTo(100);
+            }
         }
     }
 }
