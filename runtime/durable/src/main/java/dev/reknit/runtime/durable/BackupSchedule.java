@@ -73,7 +73,9 @@ public final class BackupSchedule {
     private static final String AT_END = "atEnd";
 
     private static final String MAX_RATE = "maxRate";
-    private static final Set<String> PROPERTY_NAMES = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
+
+    /** The names of all backup properties. The manual's test reads this field. */
+    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
     private static final long UNLIMITED_RATE = 0;
@@ -200,10 +202,9 @@ public final class BackupSchedule {
             Supplier<Store> source,
             boolean backsUpCopies) {
         Stores stores = Stores.of(environment);
-        StoreSettings settings = stores.part(name, PART, PROPERTY_NAMES, loader);
+        StoreSettings settings = stores.part(name, PART, WORDS, loader);
         if (settings.text(TO, "").isEmpty()) {
-            if (PROPERTY_NAMES.stream()
-                    .anyMatch(each -> !settings.text(each, "").isEmpty())) {
+            if (WORDS.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
                 environment.publish(
                         StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
             }
@@ -230,7 +231,7 @@ public final class BackupSchedule {
      */
     public static long releaseJournal(Folder store, StoreSettings own, @Nullable KeyProvider keys) {
         Environment environment = Environment.current();
-        StoreSettings settings = own.part(PART, PROPERTY_NAMES);
+        StoreSettings settings = own.part(PART, WORDS);
         if (settings.text(TO, "").isEmpty()
                 || settings.duration(EVERY, Duration.ZERO).isZero()) {
             return Long.MAX_VALUE;
