@@ -65,16 +65,18 @@ class InitializedReferencesTest {
 
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
-    void constructorArguments_reachOtherInstancesOfASharedStore(@TempDir Path folder) throws Exception {
+    void constructorArguments_reachTheNextInstanceOfASharedStore(@TempDir Path folder) throws Exception {
         try (PostgresServer database = new PostgresServer("fsync=off")) {
             Map<String, String> shared = Map.of("type", "jdbc", "url", database.url(), "shared", "on");
-            Build second = RunningBuild.version(folder, ACCOUNT, 2);
-            try (RunningBuild old = new RunningBuild(RunningBuild.version(folder, ACCOUNT, 1), shared);
-                    RunningBuild one = new RunningBuild(second, shared);
-                    RunningBuild other = new RunningBuild(second, shared)) {
+            try (RunningBuild old = new RunningBuild(RunningBuild.version(folder, ACCOUNT, 1), shared)) {
                 old.call("Account", "create");
-                assertThat(one.call("Account", "credit")).isEqualTo(100);
-                assertThat(other.call("Account", "credit")).isEqualTo(100);
+            }
+            Build second = RunningBuild.version(folder, ACCOUNT, 2);
+            // The instances take turns, because an object that is constructed with "new" is leased to its process.
+            for (int i = 0; i < 2; i++) {
+                try (RunningBuild next = new RunningBuild(second, shared)) {
+                    assertThat(next.call("Account", "credit")).isEqualTo(100);
+                }
             }
         }
     }
