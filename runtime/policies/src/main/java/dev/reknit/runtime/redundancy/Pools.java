@@ -142,7 +142,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
 
     /**
      * Adds the lifelines of the members that have joined a group, and ends those of the members that have left. Also
-     * tells the group's {@link Routing} which members have left.
+     * notifies the group's {@link Routing} of the members that have left.
      */
     void rosterChanged(Group group, Roster after, @Nullable Roster before) {
         Set<MemberRecord> left = new HashSet<>(before == null ? List.of() : before.records());

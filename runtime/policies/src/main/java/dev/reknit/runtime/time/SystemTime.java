@@ -110,7 +110,7 @@ public final class SystemTime implements Clock, Scheduler {
         }
     }
 
-    /** Changes the flag, and tells the timers and the watchdog, whose threads end or resume accordingly. */
+    /** Changes the flag, and notifies the timers and the watchdog, whose threads end or resume accordingly. */
     private static synchronized void setPaused(boolean now) {
         paused = now;
         Unloading.setStopped(now);

@@ -51,7 +51,7 @@ public final class Log implements AutoCloseable {
 
     private final Thread writerThread;
 
-    /** Reads single records. It is told of each segment that is added, replaced or deleted. */
+    /** Reads single records. It is notified of each segment that is added, replaced or deleted. */
     private final FolderAccess access;
 
     /** Records the oldest and the newest segment, so that the loss of either is detected. */

@@ -749,7 +749,7 @@ public final class ObjectLoader implements ReadContext {
         return enter(slot, NONE);
     }
 
-    /** Like {@link #enter(int)}, and tells the reader that this object is under construction. */
+    /** Like {@link #enter(int)}, and notifies the reader that this object is under construction. */
     StateReader.Place enterToConstruct(int slot) {
         return enter(slot, slot);
     }
