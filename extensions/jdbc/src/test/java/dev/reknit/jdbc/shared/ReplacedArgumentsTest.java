@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
@@ -102,6 +104,43 @@ class ReplacedArgumentsTest {
         });
 
         assertThat(there.notes(LIST)).hasToString("[2:0, 3:0]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void callThatEditsAReplacedNoteWhoseSuccessorAnotherProcessHasRemoved_commits(boolean usesTwoObjects) {
+        Note replaced = replacedNote(new History());
+        there.changeFirst(successor -> there.notes(LIST).remove(successor));
+        Checkpoints.checkpoint(there);
+        Runnable resubmit = () -> here.changeFirst(any -> {
+            replaced.edit();
+            here.add(LIST, new Note(3, null));
+        });
+
+        if (usesTwoObjects) {
+            one.get("ann").atomically(resubmit);
+        } else {
+            resubmit.run();
+        }
+
+        assertThat(there.notes(LIST)).hasToString("[2:0, 3:0]");
+    }
+
+    @Test
+    void callThatEditsAReplacedNoteAndArchivesACopyInAnotherObject_commits() {
+        Note replaced = replacedNote(new History());
+        Notebook archive = notebook(one, "archive");
+
+        one.get("ann").atomically(() -> {
+            here.changeFirst(successor -> {
+                replaced.edit();
+                here.notes(LIST).remove(successor);
+            });
+            archive.add(LIST, new Note(replaced.id, null));
+        });
+
+        assertThat(there.notes(LIST)).hasToString("[2:0]");
+        assertThat(notebook(other, "archive").notes(LIST)).hasToString("[1:0]");
     }
 
     @Test

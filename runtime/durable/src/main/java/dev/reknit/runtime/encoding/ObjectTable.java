@@ -761,10 +761,10 @@ public final class ObjectTable extends Numbers {
         return reloaded != null && reloaded.isReplaced(object);
     }
 
-    /** Returns whether some objects were {@linkplain #wasReplaced replaced}, and none of their successors is left. */
+    /** Returns whether a new walk may reach an object that has {@linkplain #wasReplaced replaced} a given one. */
     @Internal
-    public boolean areSuccessorsRemoved(Object root, List<Object> objects) {
-        return reloaded != null && reloaded.areSuccessorsRemoved(objects, saved, new GraphWalk(this, root));
+    public boolean mayReachSuccessor(List<Object> objects, GraphWalk walk) {
+        return reloaded != null && reloaded.mayReachSuccessor(objects, this, walk);
     }
 
     @Internal

@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
@@ -113,8 +114,8 @@ final class SharedCall implements Residence.Completion {
      * <ul>
      *   <li>A woven part is an <i>orphan</i>: its mark shows that no object tracks it any longer.
      *   <li>An unwoven part was <i>replaced</i>: a reload has created another instance, its <i>successor</i>. Changing
-     *       the old instance is allowed if the call also removes the successor, as in {@code item.done = true;
-     *       items.remove(index)}, because no outdated value then stays in the state.
+     *       the old instance is allowed if this or an earlier call has removed the successor, as in {@code item.done =
+     *       true; items.remove(index)}, because no outdated value then stays in the state.
      * </ul>
      */
     @Override
@@ -123,7 +124,7 @@ final class SharedCall implements Residence.Completion {
             return;
         }
         List<Object> written = WrittenObjects.since(log, from);
-        boolean rejectsReplaced = written.stream().anyMatch(this::wasReplaced) && !hasRemovedSuccessors(log, from);
+        boolean rejectsReplaced = written.stream().anyMatch(this::wasReplaced) && mayHoldSuccessor(log, from);
         for (Object part : written) {
             boolean isOutdated = Keeper.isOrphan(part) || (rejectsReplaced && wasReplaced(part));
             if (isOutdated && !isInLockedObject(part)) {
@@ -154,16 +155,19 @@ final class SharedCall implements Residence.Completion {
     }
 
     /**
-     * Returns whether the state no longer contains the successor of any replaced part that the call has received. A
-     * call on several objects may only have moved a successor to another object, so the result is then false.
+     * Returns whether the state may still contain the successor of a replaced part that the call has received. Searches
+     * all objects of the call, since it may have moved the successor from one to another.
      */
-    private boolean hasRemovedSuccessors(UndoLog log, int from) {
-        List<SharedObject> all = objects().toList();
-        if (all.size() != 1) {
-            return false;
-        }
-        ObjectTable table = tableOfParts(all.get(0));
-        return table.areSuccessorsRemoved(all.get(0).object(), WrittenObjects.orCopiedSince(log, from));
+    private boolean mayHoldSuccessor(UndoLog log, int from) {
+        List<Object> received = WrittenObjects.orCopiedSince(log, from);
+        return objects()
+                .map(SharedCall::tableOfParts)
+                .filter(table -> received.stream().anyMatch(table::wasReplaced))
+                .anyMatch(table -> objects().anyMatch(holder -> table.mayReachSuccessor(received, walk(holder))));
+    }
+
+    private static GraphWalk walk(SharedObject object) {
+        return new GraphWalk(tableOfParts(object), object.object());
     }
 
     @Override

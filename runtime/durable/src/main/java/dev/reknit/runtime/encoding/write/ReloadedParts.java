@@ -8,10 +8,11 @@ import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Marked;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,28 +86,23 @@ public final class ReloadedParts {
     }
 
     /**
-     * Returns whether a call has removed the successors of the given objects from the graph. No saved object then lacks
-     * the call's changes to the replaced ones.
+     * Returns whether a graph may contain a successor of the given objects, which would lack a change to them.
      *
-     * @param saved the numbers of the objects that were in the graph when it was saved
-     * @param walk a new walk of the graph
+     * @param table the table that has numbered the successors
+     * @param walk a new walk of that table's graph, or of a graph to which a successor may have been moved
      */
-    public boolean areSuccessorsRemoved(List<Object> objects, NumberSet saved, GraphWalk walk) {
-        List<Long> successors = new ArrayList<>();
+    public boolean mayReachSuccessor(List<Object> objects, ObjectTable table, GraphWalk walk) {
+        Set<Long> successors = new HashSet<>();
         for (Object each : objects) {
             Long number = replaced == null ? null : replaced.get(each);
-            if (number != null) {
+            if (number != null && number != 0) {
                 successors.add(number);
             }
         }
-        while (!walk.isDone()) {
+        while (!walk.isDone() && !successors.contains(table.number(walk.next()))) {
             boolean unused = walk.read();
         }
-        if (walk.isIncomplete()) {
-            return false;
-        }
-        boolean wasAnySaved = successors.stream().anyMatch(saved::has);
-        return wasAnySaved && successors.stream().noneMatch(walk::hasMet);
+        return !walk.isDone() || walk.isIncomplete();
     }
 
     /** Notes that an object is no longer replaced: it has stayed in the graph, or has returned to it. */
