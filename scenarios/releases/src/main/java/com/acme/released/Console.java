@@ -123,6 +123,9 @@ public final class Console {
             case "file-activity" -> Batches.activityOf(with[0]);
             case "approve" -> Workflows.send("file", with[0], "action", "approve");
             case "remote" -> new Remote().run();
+            case "lookups" -> new Lookups().run();
+            case "book-rooms" -> Bookings.book(Checkpoints.get(Bookings.class, with[0]));
+            case "rooms" -> Checkpoints.get(Bookings.class, with[0]).toString();
             case "shelve" -> done(() -> Checkpoints.get(Shelf.class, with[0]).add(with[1]));
             case "shelf" -> Checkpoints.get(Shelf.class, with[0]).describe();
             case "serve-deliveries" -> done(() -> Workflows.serve(Deliveries.class));
