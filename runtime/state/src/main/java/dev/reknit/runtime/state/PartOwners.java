@@ -79,10 +79,16 @@ final class PartOwners {
     static boolean isOnlyIn(Object part, @Nullable Object root) {
         Map<Object, Owners> known = all;
         Owners owners = known == null ? null : known.get(part);
-        return owners != null
-                && owners.list().stream()
-                        .map(each -> each == null ? null : each.root())
-                        .allMatch(each -> each == null || each == root);
+        if (owners == null) {
+            return false;
+        }
+        for (StateParts owner : owners.list()) { // No stream, since a reload asks this for every part.
+            Object other = owner == null ? null : owner.root();
+            if (other != null && other != root) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the owners of a part, the newest first; none if this thread has locked one of them. */
