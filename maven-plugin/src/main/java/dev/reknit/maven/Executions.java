@@ -35,13 +35,23 @@ final class Executions {
     }
 
     /**
-     * Returns the options of the next execution. One without a configuration of its own has those of its predecessor.
+     * Returns the options of the next execution. One without a configuration of its own weaves the classes that its
+     * predecessor selects, also as state. It keeps its other options, since a build may be strict or measure coverage
+     * in one execution only.
      *
      * @throws MojoFailureException if its own configuration selects other classes than its predecessor's
      */
     WeaveOptions optionsOf(WeaveOptions given, boolean hasOwnConfiguration) throws MojoFailureException {
         if (latest != null && !hasOwnConfiguration) {
-            return latest;
+            return new WeaveOptions(
+                    latest.includes(),
+                    latest.excludes(),
+                    latest.rules(),
+                    given.tracking(),
+                    given.failOnError(),
+                    given.failOnWarning(),
+                    given.state() || latest.state(),
+                    given.coverage());
         }
         if (latest != null && !selection(latest).equals(selection(given))) {
             throw new MojoFailureException("Reknit: two executions weave " + classes + ", one with " + selection(latest)

@@ -21,13 +21,36 @@ class ExecutionsTest {
     private final MavenProject project = new MavenProject();
 
     @Test
-    void executionWithoutOwnConfiguration_hasTheOptionsOfItsPredecessor() throws MojoFailureException {
+    void executionWithoutOwnConfiguration_selectsTheClassesOfItsPredecessor() throws MojoFailureException {
         for (WeaveOptions first : List.of(STATE, EXCLUDING)) {
             String folder = first.state() ? "state" : "excluding";
             weaving(folder).optionsOf(first, true);
 
             assertThat(weaving(folder).optionsOf(DEFAULTS, false)).isEqualTo(first);
         }
+    }
+
+    @Test
+    void executionWithoutOwnConfiguration_keepsTheOptionsThatSelectNoClasses() throws MojoFailureException {
+        WeaveOptions first = new WeaveOptions(
+                List.of(),
+                List.of(),
+                List.of(),
+                /* tracking= */ false,
+                /* failOnError= */ false,
+                /* failOnWarning= */ true,
+                /* state= */ false,
+                /* coverage= */ true);
+        weaving("classes").optionsOf(first, true);
+
+        assertThat(weaving("classes").optionsOf(DEFAULTS, false)).isEqualTo(DEFAULTS);
+    }
+
+    @Test
+    void stateOfThePlugin_isNotSwitchedOffByAPredecessor() throws MojoFailureException {
+        weaving("classes").optionsOf(DEFAULTS, true);
+
+        assertThat(weaving("classes").optionsOf(STATE, false)).isEqualTo(STATE);
     }
 
     @Test
