@@ -13,6 +13,7 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /** Warns, once for each class, of an attribute of a composed annotation that is named like one of a retry in vain. */
@@ -21,6 +22,9 @@ final class UnprefixedAttributes {
 
     static List<Problem> warnings(ClassPlan plan, ClassIndex index) {
         ClassModel type = plan.type();
+        if ((type.access() & Opcodes.ACC_ANNOTATION) != 0) {
+            return List.of();
+        }
         // The methods of a client interface have no plan, because a proxy guards them.
         if (!type.isInterface()
                 && plan.methods().stream().allMatch(each -> each.applied(PolicyAnnotation.RETRY) == null)) {

@@ -11,6 +11,8 @@ import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +87,31 @@ class NeedlessWarningsTest {
         public int own(HttpURLConnection connection) throws IOException {
             return connection.getResponseCode();
         }
+    }
+
+    @Resilient
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Remote {
+        long callTimeout() default 1;
+    }
+
+    @Remote
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Billing {
+        String region() default "";
+    }
+
+    interface Invoices {
+        @Billing
+        void send();
+    }
+
+    @Test
+    void ignoredAttribute_isReportedForAMethod_butNotForAnElementOfAnAnnotation() {
+        assertThat(warnings(Invoices.class, WeaveCode.COMPOSED_ATTRIBUTE_IGNORED))
+                .hasSize(1);
+        assertThat(warnings(Billing.class, WeaveCode.COMPOSED_ATTRIBUTE_IGNORED))
+                .isEmpty();
     }
 
     @Test
