@@ -97,12 +97,16 @@ final class RuntimeKeys {
                 named(
                         rest,
                         variable,
-                        this::attribute,
+                        this::attributeAfterName,
                         (config, attribute) -> config.equals("default")
                                 ? global(Defaults.PREFIX, attribute)
                                 : Defaults.CONFIGS + config + "/" + attribute);
             case "cloud" ->
-                named(rest, variable, this::attribute, (id, attribute) -> CloudGuards.place(id) + "/" + attribute);
+                named(
+                        rest,
+                        variable,
+                        this::attributeAfterName,
+                        (id, attribute) -> CloudGuards.place(id) + "/" + attribute);
             case "http" -> ofHttp(rest);
             case "methods" -> {
                 if (!variable && !name.toString().startsWith("reknit.methods[")) {
@@ -112,7 +116,7 @@ final class RuntimeKeys {
                 yield named(
                         rest,
                         variable,
-                        this::attribute,
+                        this::attributeAfterName,
                         (place, attribute) -> (variable ? method(place) : place) + "/" + attribute);
             }
             default -> {
@@ -201,6 +205,14 @@ final class RuntimeKeys {
         STORE_PARTS.forEach(each -> known.add(each + ".to"));
         known.addAll(List.of("workflows.concurrency", "workflows.execute"));
         return among(known, elements, "a store");
+    }
+
+    /** Leaves {@code RETRY_CALL_TIMEOUT_UNIT} to the timeout of a name that ends in {@code retry-call}. */
+    private String attributeAfterName(List<String> elements) {
+        if (elements.equals(List.of("retry", "call", "timeout", "unit"))) {
+            throw new IllegalArgumentException("write retry.call-timeout-unit");
+        }
+        return attribute(elements);
     }
 
     private String attribute(List<String> elements) {
