@@ -402,7 +402,7 @@ final class PlanBuilder {
     /** Returns the attributes for the whole call that {@link Resilient} sets, and the retry does not. */
     private List<String> droppedAttributes(Resilient resilient, Retry retry) {
         List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
-        dropped.retainAll(SyntheticAnnotation.explicit(resilient));
+        dropped.retainAll(SyntheticAnnotation.nonDefault(resilient));
         dropped.removeAll(new Explicit(method, retry).get());
         return dropped;
     }

@@ -99,11 +99,17 @@ public final class SyntheticAnnotation implements InvocationHandler {
      * one.
      */
     public static Set<String> explicit(Annotation annotation) {
-        Set<String> names = new HashSet<>();
+        Set<String> names = nonDefault(annotation);
         if (annotation instanceof Proxy
                 && Proxy.getInvocationHandler(annotation) instanceof SyntheticAnnotation synthetic) {
             names.addAll(synthetic.given);
         }
+        return names;
+    }
+
+    /** Returns the names of the attributes that differ from their defaults. */
+    public static Set<String> nonDefault(Annotation annotation) {
+        Set<String> names = new HashSet<>();
         for (Method each : attributes(annotation.annotationType())) {
             if (!Objects.deepEquals(read(each, annotation), each.getDefaultValue())) {
                 names.add(each.getName());

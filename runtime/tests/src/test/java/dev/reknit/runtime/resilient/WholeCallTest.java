@@ -229,6 +229,17 @@ class WholeCallTest {
         assertThat(events.only(Event.PolicyWithoutEffect.class).reason()).startsWith("callTimeout");
     }
 
+    @Test
+    void copiedAnnotation_defaultsAreNotReportedAsDropped() throws Exception {
+        interface Plain {
+            @Resilient
+            String call();
+        }
+        Resilient written = Plain.class.getMethod("call").getAnnotation(Resilient.class);
+        Guard.of("copied", policy(written), policy(Retry.class)).call(() -> "answer");
+        assertThat(events.of(Event.PolicyWithoutEffect.class)).isEmpty();
+    }
+
     private void downUntil(Duration recovery) {
         server = () -> {
             if (time.now().compareTo(recovery) < 0) {
