@@ -508,6 +508,12 @@ public final class Classification {
         return idempotent != null && idempotent;
     }
 
+    /** Returns whether the method is declared as {@code @Idempotent(false)}. */
+    @Internal
+    public boolean isDeclaredNonIdempotent() {
+        return idempotent != null && !idempotent;
+    }
+
     /** Returns how calls of the method affect the calls that enclose them. */
     Effect effect() {
         return effect;

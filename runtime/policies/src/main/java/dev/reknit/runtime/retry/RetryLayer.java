@@ -371,10 +371,15 @@ final class RetryLayer implements Layer, LongSupplier {
 
     /**
      * Notes if a breaker has only kept a retry from starting, after the earlier attempts had failed by themselves.
-     * Enclosing retries and pools then judge by those failures whether the call may have been executed.
+     * Enclosing retries and pools then judge by those failures whether the call may have been executed. That holds only
+     * for a non-idempotent call. Any other, such as that for a receipt, may follow a request of the enclosing method.
      */
     private void noteRejectedRetry(Throwable last) {
-        if (last instanceof CircuitBreakerOpenException && run.wasNotStarted() && failedInBody && !rejectedInBody) {
+        if (last instanceof CircuitBreakerOpenException
+                && run.wasNotStarted()
+                && failedInBody
+                && !rejectedInBody
+                && run.classification().isDeclaredNonIdempotent()) {
             LateRejections.endsRetries(last);
         }
     }

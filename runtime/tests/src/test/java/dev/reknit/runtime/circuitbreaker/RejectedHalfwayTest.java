@@ -56,6 +56,13 @@ class RejectedHalfwayTest {
             return request.call();
         }
 
+        @Retry
+        @Classify(connectsOnce = true)
+        @Idempotent(false)
+        String postRetryingRejections(Callable<String> request) throws Exception {
+            return request.call();
+        }
+
         String receipt() {
             return "receipt";
         }
@@ -100,11 +107,20 @@ class RejectedHalfwayTest {
 
     @Test
     void severalRetriesAreRejectedAfterARefusedConnection_poolFailsOver() throws Exception {
-        firstBank = () -> bank.retryingRejections(() -> {
+        firstBank = () -> bank.postRetryingRejections(() -> {
             openBreaker();
             throw new ConnectException();
         });
         assertThat(provider.pay()).isEqualTo("second");
+    }
+
+    @Test
+    void receiptIsRefusedAndItsRetryIsRejected_isChargedOnce() {
+        Callable<String> receipt = () -> {
+            openBreaker();
+            throw new ConnectException();
+        };
+        assertChargedOnce(() -> charge("first") + bank.retryingRejections(receipt));
     }
 
     private void assertChargedOnce(Callable<String> payment) {
