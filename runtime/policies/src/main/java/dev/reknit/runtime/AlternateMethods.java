@@ -7,6 +7,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Replicated;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.TransientErrors;
@@ -79,10 +80,12 @@ final class AlternateMethods {
         if (durable
                 && ofAlternate.annotation(Journaled.class) == null
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
+            Site site = new Site(alternate.getDeclaringClass(), GuardedMethod.describe(alternate));
             // An alternate that uses no mutable state can answer even if the locks are not available.
-            return guarded.declared().needsLocks(alternate)
-                    ? durableScope().around(lookup, method, plain)
-                    : durableScope().aroundLockFree(lookup, method, plain);
+            boolean locks = guarded.declared().needsLocks(alternate);
+            return atomic
+                    ? durableScope().aroundAtomic(lookup, method, plain, site, locks)
+                    : durableScope().around(lookup, method, plain);
         }
         if (atomic || guarded.annotation(Checkpointed.class) == null) {
             return plain;

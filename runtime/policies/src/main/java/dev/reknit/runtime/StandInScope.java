@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.event.Site;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 
@@ -13,8 +14,14 @@ public interface StandInScope {
     /** Returns an invoker that runs the alternate in a scope of the method. */
     Invoker around(MethodHandles.Lookup lookup, Method method, Invoker standIn);
 
-    /** Like {@link #around}, for an alternate that {@linkplain Guards#lockFree needs no lock} of an atomic method. */
-    default Invoker aroundLockFree(MethodHandles.Lookup lookup, Method method, Invoker standIn) {
+    /**
+     * Like {@link #around}, for an atomic method.
+     *
+     * @param site identifies the alternate
+     * @param locks false if the alternate {@linkplain Guards#lockFree needs no lock}
+     */
+    default Invoker aroundAtomic(
+            MethodHandles.Lookup lookup, Method method, Invoker standIn, Site site, boolean locks) {
         return around(lookup, method, standIn);
     }
 }

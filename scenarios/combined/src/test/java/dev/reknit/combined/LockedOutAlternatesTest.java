@@ -7,6 +7,7 @@ import dev.reknit.AllInstancesFailedException;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
+import dev.reknit.Fallback;
 import dev.reknit.Redundant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -104,6 +105,16 @@ class LockedOutAlternatesTest {
             payment.run();
         }
 
+        @Atomic(lockTimeout = 1, lockTimeoutUnit = ChronoUnit.MILLIS)
+        @Fallback(fallbackMethod = "preview")
+        String statement() {
+            return "printed";
+        }
+
+        private String preview() {
+            return "preview of " + lines.stream().sorted().toList();
+        }
+
         private class Payment implements Runnable {
             @Override
             public void run() {
@@ -131,6 +142,11 @@ class LockedOutAlternatesTest {
     @Test
     void alternateThatReadsOnlyValues_answers() {
         assertThat(Account.close(account)).isEqualTo("ann is busy");
+    }
+
+    @Test
+    void fallbackThatIteratesOverState_answers() {
+        assertThat(account.statement()).isEqualTo("preview of []");
     }
 
     @Test

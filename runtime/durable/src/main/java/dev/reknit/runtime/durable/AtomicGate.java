@@ -6,6 +6,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.commit.UnitChanges;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.CheckpointGate;
@@ -54,13 +55,25 @@ public final class AtomicGate {
      */
     private volatile boolean knowsItsPools;
 
-    private AtomicGate(CheckpointGate gate) {
+    /** The alternate whose calls this gate opens; null for the method itself. */
+    private final @Nullable Site alternate;
+
+    private AtomicGate(CheckpointGate gate, @Nullable Site alternate) {
+        this.alternate = alternate;
         this.gate = gate;
     }
 
     /** Creates the gate of a method. A woven class's initializer calls this, so all setup is left to the first call. */
     public static AtomicGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
-        return new AtomicGate(CheckpointGate.of(lookup, name, descriptor));
+        return new AtomicGate(CheckpointGate.of(lookup, name, descriptor), /* alternate= */ null);
+    }
+
+    /**
+     * Creates the gate for one alternate of a method. It reserves only the connections that the alternate itself has
+     * needed, since it may stand in for a database that is down.
+     */
+    static AtomicGate ofAlternate(MethodHandles.Lookup lookup, String name, String descriptor, Site alternate) {
+        return new AtomicGate(CheckpointGate.of(lookup, name, descriptor), alternate);
     }
 
     /**
@@ -107,14 +120,17 @@ public final class AtomicGate {
 
     /** Begins a call that locks neither its object nor its arguments, but only the objects that it goes on to call. */
     AtomicCall openUnlocked(@Nullable Object self) {
-        AtomicGate detached = new AtomicGate(gate.detachedFrom(self));
+        AtomicGate detached = new AtomicGate(gate.detachedFrom(self), alternate);
         detached.statistics = currentStatistics();
-        detached.knowsItsPools = true; // Skips the precaution, since the database may be down.
         return detached.open(/* self= */ null, /* arguments= */ null);
     }
 
     private Scope reserveConnectionsAndOpen(
             @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit unit) {
+        if (alternate != null) {
+            unit.usePoolsAs(alternate);
+            return PoolOrder.open(alternate, PoolOrder.Call.ATOMIC, () -> gate.open(self, arguments, unit));
+        }
         PoolOrder.Call call = knowsItsPools ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;
         return PoolOrder.open(gate.site(), call, () -> gate.open(self, arguments, unit));
     }

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.Atomic;
-import dev.reknit.runtime.Declared;
+import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.StandInScope;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.JournalGate;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.AlternateScope;
@@ -29,22 +29,16 @@ final class DurableAlternate implements StandInScope {
     @Override
     public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
         String descriptor = GuardedMethod.descriptor(method);
-        if (Declared.of(method).annotation(Atomic.class) != null) {
-            return atomic(AtomicGate.of(lookup, method.getName(), descriptor), alternate, /* locks= */ true);
-        }
         JournalGate gate = JournalGate.of(lookup, method.getName(), descriptor);
         return AlternateScope.around(lookup, method, alternate, (self, result) -> save(gate, self, result));
     }
 
     @Override
-    public Invoker aroundLockFree(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
-        AtomicGate gate = AtomicGate.of(lookup, method.getName(), GuardedMethod.descriptor(method));
-        return atomic(gate, alternate, /* locks= */ false);
-    }
-
-    private static Invoker atomic(AtomicGate gate, Invoker alternate, boolean locks) {
+    public Invoker aroundAtomic(
+            MethodHandles.Lookup lookup, Method method, Invoker alternate, Site site, boolean locks) {
+        AtomicGate gate = AtomicGate.ofAlternate(lookup, method.getName(), GuardedMethod.descriptor(method), site);
         return (self, arguments) -> {
-            AtomicGate.AtomicCall call = locks ? gate.open(self, arguments) : gate.openUnlocked(self);
+            AtomicGate.AtomicCall call = locks ? openLocked(gate, site, self, arguments) : gate.openUnlocked(self);
             Object result;
             try {
                 result = alternate.invoke(self, arguments);
@@ -55,6 +49,16 @@ final class DurableAlternate implements StandInScope {
             call.succeeded(result);
             return result;
         };
+    }
+
+    private static AtomicGate.AtomicCall openLocked(
+            AtomicGate gate, Site alternate, @Nullable Object self, @Nullable Object[] arguments) {
+        try {
+            return gate.open(self, arguments);
+        } catch (LockTimeoutException lockedOut) {
+            throw new LockTimeoutException(lockedOut.getMessage() + ". Its alternate " + alternate
+                    + " may change state, so it needs the same locks; if it only reads, make it a @Fallback method");
+        }
     }
 
     private static void save(JournalGate gate, Object self, @Nullable Object result) {

@@ -84,12 +84,22 @@ public abstract class HeldLocks {
     /** Why new calls are rejected; null while they are admitted. Set by {@link #refuseCalls}. */
     private @Nullable String refusal;
 
+    /** The alternate for which the use of connection pools is recorded; null to record it for the outermost method. */
+    @Nullable
+    Site poolUser;
+
     /** Creates an instance that holds no locks. */
     protected HeldLocks() {}
 
     /** Returns the locks of this thread's transaction, or null outside a transaction. */
     public static @Nullable HeldLocks current() {
         return UndoLog.unitOfThread();
+    }
+
+    /** Records this transaction's use of {@linkplain PoolOrder pools} for an alternate, not for the method it replaces. */
+    @Internal
+    public final void usePoolsAs(Site alternate) {
+        poolUser = alternate;
     }
 
     // ---- implemented by the transaction

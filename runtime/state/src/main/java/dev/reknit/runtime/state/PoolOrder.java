@@ -78,6 +78,10 @@ public final class PoolOrder {
      * thread is in no call.
      */
     public static @Nullable Site noteUse() {
+        HeldLocks unit = HeldLocks.current();
+        if (unit != null && unit.poolUser != null) {
+            return unit.poolUser;
+        }
         CheckpointPlan plan =
                 UndoLog.isOutside() ? null : UndoLog.ofThread().scope(0).plan();
         if (plan == null) {
