@@ -327,7 +327,11 @@ public final class Delivery<T> {
 
     /** Returns the text of a failure for a dead letter. */
     private static String describe(Throwable failure) {
-        return String.format("%.1000s", failure);
+        try {
+            return String.format("%.1000s", failure);
+        } catch (RuntimeException | StackOverflowError unprintable) {
+            return failure.getClass().getName(); // Throwing would repeat the last attempt without end.
+        }
     }
 
     /** An outbox as a {@link SharedDelivery} sees it. */
