@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.programs.Mutant.Defect;
+import dev.reknit.programs.ShippingTrial.Size;
+import dev.reknit.runtime.state.Verification.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -58,7 +60,7 @@ class DefectsTest {
     @ParameterizedTest
     @FieldSource("OF_OWNERSHIP")
     void defectOfOwnership_isDetectedByVerification(Defect defect) {
-        assertThatThrownBy(() -> new Mutant(defect).run(ShippingPrograms.class))
+        assertThatThrownBy(() -> new Mutant(defect).run(SequentialShippingPrograms.class))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("Verification of");
     }
@@ -148,17 +150,30 @@ class DefectsTest {
     static final class ShippingPrograms implements Runnable {
         @Override
         public void run() {
-            run(PROGRAMS);
+            run(PROGRAMS, ShippingTest.SMALL);
         }
 
-        static void run(int count) {
+        static void run(int count, Size size) {
             for (long seed = 1; seed <= count; seed++) {
                 try {
-                    new ShippingTrial(seed, ShippingTest.SMALL).run();
+                    new ShippingTrial(seed, size).run();
                 } catch (Throwable found) {
                     throw new AssertionError("seed " + seed + ": " + found.getMessage(), found);
                 }
             }
+        }
+    }
+
+    /**
+     * Shipping programs that make one call at a time. If a part has the wrong owner, a transaction locks that owner
+     * during its commit, out of order. Concurrent transactions could then deadlock before verification detects the defect.
+     */
+    static final class SequentialShippingPrograms implements Runnable {
+        static final Size SIZE = new Size(3, 0, /* threads= */ 1, 12, 4, Level.STRICT);
+
+        @Override
+        public void run() {
+            ShippingPrograms.run(PROGRAMS, SIZE);
         }
     }
 
@@ -168,7 +183,8 @@ class DefectsTest {
         public void run() {
             Suite.run(5);
             OfficePrograms.run(5);
-            ShippingPrograms.run(1);
+            ShippingPrograms.run(1, ShippingTest.SMALL);
+            ShippingPrograms.run(1, SequentialShippingPrograms.SIZE);
         }
     }
 }
