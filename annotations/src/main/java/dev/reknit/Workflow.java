@@ -37,8 +37,8 @@ public @interface Workflow {
 
     /**
      * How long a run is retained if it failed without compensating a step, so that an operator can retry the run. If
-     * {@link #keep} is longer, it applies instead. A failed child is not retained for longer than its parent can be
-     * retried.
+     * {@link #keep} is longer, it applies instead. Once a failed parent has been purged, only {@code keep} applies to
+     * its children.
      */
     String keepFailed() default "30d";
 

@@ -79,6 +79,20 @@ public abstract class ExpirySuite extends VirtualTimeFixture {
             }
         }
 
+        @Workflow(name = "subscription", keep = "1m")
+        void subscription() {
+            Workflows.startChild(() -> payTwice()).await();
+        }
+
+        @Workflow(name = "payTwice", keep = "1m")
+        void payTwice() {
+            try {
+                Workflows.startChild(() -> pay()).await();
+            } catch (Declined handled) {
+                Workflows.startChild(() -> pay()).await();
+            }
+        }
+
         private ChildRun<?> payment(boolean nested) {
             return nested ? Workflows.startChild(() -> checkout()) : Workflows.startChild(() -> pay());
         }
@@ -255,5 +269,26 @@ public abstract class ExpirySuite extends VirtualTimeFixture {
         run.retry();
         time.advance(SECOND);
         assertThat(run.state()).isEqualTo(RunState.DONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    public void retryThatExecutesAfterTheParentsRetention_findsTheFailedDescendants(boolean nested) {
+        WorkflowRun run = start(() -> flows.order(nested));
+        time.advance(HOUR);
+        store.setPaused(true);
+        run.retry();
+        time.advance(Duration.ofHours(2));
+        flows.declines = false;
+        store.setPaused(false);
+        time.advance(SECOND);
+        assertThat(run.state()).isEqualTo(RunState.DONE);
+    }
+
+    @Test
+    public void grandchildWhoseFailureWasHandled_expiresAfterKeep() {
+        start(flows::subscription);
+        time.advance(HOUR);
+        assertThat(storedRuns()).containsExactlyInAnyOrder("subscription", "payTwice", "pay");
     }
 }

@@ -537,6 +537,16 @@ public final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public List<StoredRun> expiringParents(long dueBy, int limit) {
+        // With "exists" instead of the last subquery, PostgreSQL could join all records.
+        String sql = "select " + COLUMNS + " from (select * from reknit_run where store = ? and " + ENDED
+                + " and due <= ? order by due limit ?) r where state = 'FAILED'"
+                + " and (select true from reknit_step s where s.run = r.id and starts_with(s.name, ?) limit 1)";
+        Object[] parameters = {store, dueBy, limit, CHILD_START};
+        return call("list runs", (connection, again) -> Sql.list(connection, sql, PostgresRunStore::run, parameters));
+    }
+
+    @Override
     public int purge(int limit) {
         String condition = isDue() + " order by due limit ? for update skip locked";
         if (!inbox.exists()) {

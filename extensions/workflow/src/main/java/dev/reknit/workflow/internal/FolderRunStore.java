@@ -623,6 +623,9 @@ public final class FolderRunStore implements RunStore {
             }
             shard.truncate(run.id(), records);
             put(shard, changed(run, state, due, run.epoch() + 1, /* claims= */ 0, reason), /* owned= */ false);
+            if (run.state().hasEnded() && state.hasEnded() && due < run.due()) {
+                queue(ENDED_QUEUE).remove(run); // The old entry would outlive the run.
+            }
             return true;
         });
     }
@@ -640,6 +643,15 @@ public final class FolderRunStore implements RunStore {
         }
         shard.remove(mapKey(run), run.id());
         return true;
+    }
+
+    @Override
+    public List<StoredRun> expiringParents(long dueBy, int limit) {
+        return queue(ENDED_QUEUE).stream()
+                .takeWhile(each -> each.due() <= dueBy)
+                .limit(limit)
+                .filter(each -> each.state() == RunState.FAILED)
+                .toList();
     }
 
     @Override

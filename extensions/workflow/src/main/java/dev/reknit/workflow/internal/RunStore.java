@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public interface RunStore extends AutoCloseable {
+    /** Begins the name of the record that starts a child. */
+    String CHILD_START = "child ";
+
     /** Returns the store's time in epoch milliseconds, without a round trip. */
     long now();
 
@@ -170,6 +173,14 @@ public interface RunStore extends AutoCloseable {
      * unread messages.
      */
     int purge(int limit);
+
+    /**
+     * Returns the failed runs among the first {@code limit} ended runs that expire by a time. May omit those that have
+     * started no child.
+     */
+    default List<StoredRun> expiringParents(long dueBy, int limit) {
+        return List.of();
+    }
 
     /**
      * Durably pauses or allows claims by all processes. Allowing claims also releases the unfinished runs that have

@@ -13,7 +13,6 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
-import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.RunOwner;
@@ -487,12 +486,6 @@ public final class Engine implements RunOwner {
     @Override
     public void cancel(StoredRun run) {
         new RunHandle(this, run).cancel();
-    }
-
-    @Override
-    public long keepFailed(StoredRun run) {
-        Served version = served.get(run.workflow());
-        return version == null ? Execution.FOREVER_MILLIS : version.keepFailed;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Count;
 import dev.reknit.workflow.internal.RunStore.SlowStep;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.execution.ChildRetention;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.operator.Monitoring;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -124,7 +125,7 @@ final class Upkeep {
         if (now < nextPurge && !isUrgent) {
             return hasWoken;
         }
-        int purgedRuns = store.purge(BATCH);
+        int purgedRuns = ChildRetention.purge(store, BATCH);
         if (purgedRuns > 0) {
             markCountsStale();
         }

@@ -90,8 +90,7 @@ public final class Bugs {
         if (!isBug(failure)) {
             return;
         }
-        // A blocked run does not expire, so it sets no limit to retaining its failed children for a retry.
-        ChildRetention.extend(execution, failure, /* limit= */ Long.MAX_VALUE);
+        ChildRetention.extend(execution, failure);
         String hasThrown = failOn.isEmpty() || hasMisuse(failure)
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";

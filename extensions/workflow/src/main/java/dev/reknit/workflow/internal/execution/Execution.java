@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Execution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
-    public static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
+    static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
     private static final long STORE_RETRY_MILLIS = 1000;
 

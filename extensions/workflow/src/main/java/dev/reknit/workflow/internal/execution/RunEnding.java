@@ -126,8 +126,8 @@ public final class RunEnding {
             replayOrRecordUndo(failure);
             compensate();
         } else {
-            // An operator may retry this run, so retain its failed children, at most as long as the run itself.
-            ChildRetention.extend(execution, failure, execution.now() + retention(RunState.FAILED));
+            // An operator may retry this run, so retain its failed children.
+            ChildRetention.extend(execution, failure);
         }
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));

@@ -27,9 +27,6 @@ public interface RunOwner {
 
     void cancel(StoredRun run);
 
-    /** Returns the {@code keepFailed} of a run in milliseconds; effectively forever if its workflow is not served. */
-    long keepFailed(StoredRun run);
-
     /** Notes that a run has written a record. */
     void progressed(StoredRun run);
 

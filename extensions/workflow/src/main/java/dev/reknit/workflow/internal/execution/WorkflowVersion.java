@@ -25,7 +25,7 @@ public abstract class WorkflowVersion {
     public final Object receiver;
     final LogContext logContext;
     protected final long keep;
-    public final long keepFailed;
+    final long keepFailed;
 
     /** The names that this code passes to {@code Workflows.patched}, as encoded by {@link PatchMarks}. */
     public final String patchMark;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChildFailure(String workflow, String key, String handlerSteps) {
     /** Begins the name of the record that starts a child. */
-    public static final String STEP_PREFIX = "child ";
+    public static final String STEP_PREFIX = RunStore.CHILD_START;
 
     private static final String ENDED = " has ended without a result";
     private static final String HANDLER = ", after which the body has called ";
