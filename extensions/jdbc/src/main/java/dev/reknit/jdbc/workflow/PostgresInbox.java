@@ -32,10 +32,16 @@ final class PostgresInbox implements RunStore.Inbox {
     static final String ITS_RUN = "(r.name, r.key, r.store) = (m.name, m.key, m.store)";
 
     /**
+     * Is true for all rows of the query {@code f}, but PostgreSQL estimates that few pass. With statistics from a
+     * backlog, it would otherwise scan a whole table to join a single row.
+     */
+    private static final String FEW = " and nullif(f.ctid, f.ctid) is null";
+
+    /**
      * Updates the messages that the query {@code f} has locked. Joins by their addresses, because PostgreSQL plans a
      * lookup of several ids as a scan of all messages while the table is small, and caches that plan.
      */
-    static final String CLEAR_FRESH = " update reknit_message m set fresh = false from f where m.ctid = f.ctid";
+    static final String CLEAR_FRESH = " update reknit_message m set fresh = false from f where m.ctid = f.ctid" + FEW;
 
     private final PostgresRunStore runs;
     private final Database database;
@@ -209,7 +215,7 @@ final class PostgresInbox implements RunStore.Inbox {
                 + " limit 1) r on true where m.store = ? and m.fresh and r.state is distinct from 'RUNNING'"
                 + " limit " + WAKE_BATCH + " for update of m skip locked),"
                 + " w as (update reknit_run set due = least(due, " + runs.nowInSql() + ")"
-                + " from f where id = f.run and state = 'WAITING' and starts_with(reason, ?))" + CLEAR_FRESH;
+                + " from f where id = f.run and state = 'WAITING' and starts_with(reason, ?)" + FEW + ")" + CLEAR_FRESH;
         int delivered = runs.call(
                 "deliver messages",
                 (connection, again) -> Sql.update(connection, sql, StoredRun.RECEIVING, store, StoredRun.RECEIVING));

@@ -30,6 +30,7 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,8 +80,24 @@ class PostgresMessageCostTest {
         assertThat(large.bytes).isPositive().isLessThanOrEqualTo(12 * small.bytes + extraPolls * BYTES_PER_POLL);
     }
 
-    private static Cost measure(Load load, int size) {
+    @Test
+    void statisticsFromABacklog_causeNoScanOfTheRetainedMessages() {
+        int retained = 20_000;
         String url = server.newSchemaUrl();
+        measure(Load.ONE_BY_ONE, 1, url); // Creates the tables.
+        new JdbcTemplate(new DriverManagerDataSource(url))
+                .execute("truncate reknit_run, reknit_step, reknit_message;"
+                        + " insert into reknit_message select id, gen_random_uuid(), 'other', n, 'topic', 0, "
+                        + Long.MAX_VALUE + ", n % 50 = 0, '', '' from reknit_run_store,"
+                        + " generate_series(1, " + retained + ") n; analyze reknit_message");
+        assertThat(measure(Load.ONE_BY_ONE, 30, url).rows).isLessThan(retained);
+    }
+
+    private static Cost measure(Load load, int size) {
+        return measure(load, size, server.newSchemaUrl());
+    }
+
+    private static Cost measure(Load load, int size, String url) {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         BYTES.set(0);
         long began = System.nanoTime();
