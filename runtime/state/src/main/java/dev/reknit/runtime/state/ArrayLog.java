@@ -300,6 +300,16 @@ public final class ArrayLog {
         }
 
         @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            int index = (int) log.takeNumber();
+            Object array = Objects.requireNonNull(log.takeReference());
+            boolean holdsLogged = array instanceof Object[] references
+                    ? references[index] == log.takeReference()
+                    : bitsAt(array, index) == log.takeNumber();
+            return !isOldest || (!isNewest && holdsLogged);
+        }
+
+        @Override
         public String toString() {
             return "an element of an array";
         }

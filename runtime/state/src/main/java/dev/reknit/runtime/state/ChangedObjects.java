@@ -47,6 +47,11 @@ public interface ChangedObjects {
      */
     default void touchedUnknown() {}
 
+    /** Like {@link #touchedUnknown()}, for a visitor that needs the object. */
+    default void touchedUnknown(Object object) {
+        touchedUnknown();
+    }
+
     /** Reports that an array was copied, because it was written or passed to other code. */
     default void copiedArray(Object array, Object before) {
         changed(array);

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -156,6 +157,16 @@ abstract class EntryStack {
         return numbers[--numberCursor];
     }
 
+    /** Returns the number that was read last. Just after {@link #read}, that is the start of the entry. */
+    final long lastTakenNumber() {
+        return numbers[numberCursor];
+    }
+
+    /** Returns whether exactly the values of the entry with this start have been read. */
+    final boolean isAt(long start) {
+        return referenceCursor == firstReference(start) && numberCursor == firstNumber(start);
+    }
+
     // ---- removing
 
     /** Removes an entry. Unless it is the last, it leaves a gap: an entry without values, of the kind NOTHING. */
@@ -257,6 +268,11 @@ abstract class EntryStack {
      * @param from the position of the first entry to consider
      */
     public final void changedSince(int from, ChangedObjects to) {
-        entries.changedSince(from, to);
+        changedSince(from, to, /* skipped= */ null);
+    }
+
+    /** Like {@link #changedSince(int, ChangedObjects)}, but skips the entries whose Undo is at a given position. */
+    final void changedSince(int from, ChangedObjects to, @Nullable BitSet skipped) {
+        entries.changedSince(from, to, skipped);
     }
 }

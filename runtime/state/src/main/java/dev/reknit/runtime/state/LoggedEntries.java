@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +176,7 @@ final class LoggedEntries {
     // ---- finding the changed objects
 
     /** Reports the objects that the entries from a position on have changed, possibly with duplicates. */
-    void changedSince(int from, ChangedObjects to) {
+    void changedSince(int from, ChangedObjects to, @Nullable BitSet skipped) {
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
         int undoAt = log.mark() - 1;
@@ -185,6 +186,9 @@ final class LoggedEntries {
             int first = EntryStack.firstReference(start);
             int firstNumber = EntryStack.firstNumber(start);
             Undo undo = (Undo) Objects.requireNonNull(references[undoAt]);
+            if (skipped != null && skipped.get(undoAt)) {
+                undo = EntryStack.NOTHING;
+            }
             if (undo == ArrayLog.ELEMENT) {
                 Object array = Objects.requireNonNull(references[undoAt - 1]);
                 int index = (int) numbers[startAt - 1];
@@ -212,7 +216,7 @@ final class LoggedEntries {
         } else if (undo == TouchUndo.PART) {
             to.touched(changed);
         } else if (undo == TouchUndo.POSSIBLE_PART) {
-            to.touchedUnknown();
+            to.touchedUnknown(changed);
         } else if (hasKey(undo)) {
             to.changed(changed, key(undo, first, undoAt));
         } else {

@@ -6,6 +6,7 @@ import dev.reknit.runtime.internal.Unloading;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A search that cannot tell, as in a very large graph, returns null. That counts as a change, unless the receiver is
- * durable and can tell from its own parts.
+ * durable and can tell from its own parts, or the call has written only to {@link CreatedCollections}. A late call's
+ * {@link RevertedWrites} do not count at all.
  *
  * <p>The policies cannot depend on this module. They call the static methods of the superclass, which delegate to the
  * instance that is installed here. A method has <i>kept</i> changes if they were not rolled back.
@@ -78,34 +80,43 @@ final class TimedScopes extends KeptChanges {
                 return true;
             }
             if (self == null || !Environment.current().watch().isOverdue()) {
-                return last.writes.findsAny(scope);
+                return last.writes.findsAny(scope, /* skipped= */ null);
             }
             Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
-            if (!new Writes(written).findsAny(scope)) {
+            Writes writes = new Writes(written);
+            if (!writes.findsAny(scope, RevertedWrites.of(scope))) {
                 return false;
             }
-            if (areOutsideOfReceivers(written, scope, self)) {
+            if (writes.hasPossiblePart && PathSearch.reaches(self, written::contains) == null) {
+                return true;
+            }
+            boolean areNew = scope.created().containsAll(written);
+            if (areOutsideOfReceivers(written, areNew, scope, self)) {
+                last.areNew = areNew;
                 last.maybeTemporary = written.stream().map(WeakReference::new).toList();
             }
             return true;
-        } catch (RuntimeException incomparable) {
+        } catch (RuntimeException | VirtualMachineError incomparable) {
             return true;
         }
     }
 
-    private static boolean areOutsideOfReceivers(Set<Object> written, LogScope scope, Object self) {
+    private static boolean areOutsideOfReceivers(Set<Object> written, boolean areNew, LogScope scope, Object self) {
         // An Undo in the set stands for a changed object that its entry cannot identify.
         boolean areAllIdentified = written.stream().noneMatch(Undo.class::isInstance);
         return areAllIdentified
-                && !mayBeInReceiver(scope, self, written)
-                && !scope.others().mayReach(written);
+                && !mayBeInReceiver(scope, self, written, areNew)
+                && !scope.others().mayReach(written, areNew);
     }
 
     /** Returns false only if no written object is the receiver or one of its parts. */
-    private static boolean mayBeInReceiver(LogScope scope, Object self, Set<Object> written) {
+    private static boolean mayBeInReceiver(LogScope scope, Object self, Set<Object> written, boolean areNew) {
         Boolean found = PathSearch.reaches(self, written::contains);
         if (found != null) {
             return found;
+        }
+        if (areNew) {
+            return false;
         }
         // The search cannot tell. A durable object knows its parts, however many they are, but the listener of a
         // replicated object does not answer that question.
@@ -127,6 +138,9 @@ final class TimedScopes extends KeptChanges {
         Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
         last.maybeTemporary.forEach(each -> written.add(each.get()));
         Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
+        if (last.areNew) {
+            return Boolean.TRUE.equals(PathSearch.reaches(roots, written::contains));
+        }
         Boolean found = PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each));
         return found == null || found;
     }
@@ -164,6 +178,9 @@ final class TimedScopes extends KeptChanges {
         /** The written objects, if they are temporary unless they belong to an argument; otherwise null. */
         @Nullable
         List<WeakReference<Object>> maybeTemporary;
+
+        /** Whether the attempt has created all objects in {@code maybeTemporary}. */
+        boolean areNew;
     }
 
     /** Finds the writes of a scope. An object that was copied as a precaution counts only if it has changed. */
@@ -173,13 +190,16 @@ final class TimedScopes extends KeptChanges {
 
         private boolean found;
 
+        /** Whether a written object may be a part that its durable owner does not know yet. */
+        boolean hasPossiblePart;
+
         Writes(@Nullable Set<Object> objects) {
             this.objects = objects;
         }
 
-        boolean findsAny(LogScope scope) {
+        boolean findsAny(LogScope scope, @Nullable BitSet skipped) {
             found = false;
-            scope.log.changedSince(scope.start(), this);
+            scope.log.changedSince(scope.start(), this, skipped);
             return found;
         }
 
@@ -197,8 +217,10 @@ final class TimedScopes extends KeptChanges {
         }
 
         @Override
-        public void touchedUnknown() {
-            changed(TouchUndo.POSSIBLE_PART);
+        public void touchedUnknown(Object object) {
+            hasPossiblePart = true;
+            // A search of the state would not find a temporary view of it.
+            changed(objects != null && PartLayout.hidesTarget(object) ? TouchUndo.POSSIBLE_PART : object);
         }
 
         @Override

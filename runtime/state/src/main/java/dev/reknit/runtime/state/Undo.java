@@ -33,6 +33,17 @@ public abstract class Undo {
         return false;
     }
 
+    /**
+     * Returns whether this entry confirms that the call has given its {@linkplain RevertedWrites location} the old
+     * contents again; false if it cannot tell. Reads the entry's values as {@link #undo} does, but changes nothing.
+     *
+     * @param isOldest whether this is the call's first entry for the location, and so has the old contents
+     * @param isNewest whether it is the last one
+     */
+    protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+        return false;
+    }
+
     /** Returns how many of the entry's last numbers are bookkeeping, and so excluded from hashes. */
     int unhashedNumberCount() {
         return 0;

@@ -30,6 +30,14 @@ final class ArrayDequeUndo {
         }
 
         @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            log.takeNumber(); // The end of the deque.
+            boolean wasEmpty = log.takeNumber() == 0;
+            ArrayDeque<?> deque = (ArrayDeque<?>) Objects.requireNonNull(log.takeReference());
+            return deque.isEmpty() && (!isOldest || wasEmpty) && !isNewest;
+        }
+
+        @Override
         public String toString() {
             return "an element added to an ArrayDeque";
         }
@@ -46,6 +54,12 @@ final class ArrayDequeUndo {
             if (deque.size() < oldSize) {
                 insertAt(deque, element, index);
             }
+        }
+
+        @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            log.takeNumber(); // The index, which follows the old size.
+            return !isOldest && (!isNewest || log.takeNumber() == 1);
         }
 
         /** Inserts an element by removing those between it and the nearer end, and adding them back. */
@@ -84,6 +98,12 @@ final class ArrayDequeUndo {
             for (Object each : all) {
                 deque.addLast(each);
             }
+        }
+
+        @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            Object[] before = (Object[]) Objects.requireNonNull(log.takeReference());
+            return !isOldest || holds((ArrayDeque<?>) Objects.requireNonNull(log.takeReference()), before);
         }
 
         @Override

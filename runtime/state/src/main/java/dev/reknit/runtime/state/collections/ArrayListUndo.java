@@ -46,6 +46,11 @@ final class ArrayListUndo {
         }
 
         @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            return !isOldest && (!isNewest || log.takeNumber() == 1); // The old size.
+        }
+
+        @Override
         public String toString() {
             return "a removed element of an ArrayList";
         }
@@ -61,6 +66,15 @@ final class ArrayListUndo {
             @Nullable Object[] before = (@Nullable Object[]) Objects.requireNonNull(log.takeReference());
             ((TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference()))
                     .restoreEntry(from, before, oldSize);
+        }
+
+        @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            long oldSize = log.takeNumber();
+            Object[] before = (Object[]) Objects.requireNonNull(log.takeReference());
+            List<?> list = (List<?>) Objects.requireNonNull(log.takeReference());
+            boolean onlyInserts = before.length == 0;
+            return !(isNewest && onlyInserts) && (!isOldest || (before.length == oldSize && holds(list, before)));
         }
 
         @Override

@@ -2,6 +2,8 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.Undo;
+import java.util.Arrays;
+import java.util.Collection;
 
 /** The base class for the undo entries of tracked collections. */
 abstract class CollectionUndo extends Undo {
@@ -12,5 +14,10 @@ abstract class CollectionUndo extends Undo {
     @Override
     protected final boolean isIn(Digested which) {
         return which != Digested.FIELDS;
+    }
+
+    /** Returns whether a collection has these very objects, in this order. */
+    static boolean holds(Collection<?> collection, Object[] elements) {
+        return Arrays.equals(collection.toArray(), elements, (now, before) -> now == before ? 0 : 1);
     }
 }

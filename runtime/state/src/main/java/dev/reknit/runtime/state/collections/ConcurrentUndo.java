@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,15 @@ final class ConcurrentUndo extends Undo {
     @Override
     protected void undo(UndoLog log) {
         rollBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
+    }
+
+    @Override
+    protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+        Map<?, ?> map = (Map<?, ?>) Objects.requireNonNull(log.takeReference());
+        Object key = log.takeReference();
+        boolean removes = log.takeReference() == null;
+        boolean wasAbsent = log.takeReference() == null;
+        return (!isOldest || wasAbsent) && (!isNewest || (removes && !map.containsKey(key)));
     }
 
     @SuppressWarnings("unchecked") // The entries came from this map.

@@ -86,6 +86,12 @@ abstract class MapUndo extends CollectionUndo {
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
             map.undoInsertion(log.takeReference());
         }
+
+        @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            MapLog<?, ?> map = (MapLog<?, ?>) Objects.requireNonNull(log.takeReference());
+            return !isNewest && !map.has(log.takeReference());
+        }
     }
 
     @SuppressWarnings("unchecked") // The key and value came from this map.
@@ -94,6 +100,13 @@ abstract class MapUndo extends CollectionUndo {
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
             K key = (K) log.takeReference();
             map.restoreEntry(key, (V) log.takeReference());
+        }
+
+        @Override
+        protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
+            MapLog<?, ?> map = (MapLog<?, ?>) Objects.requireNonNull(log.takeReference());
+            Object key = log.takeReference();
+            return !isOldest || (map.has(key) && map.get(key) == log.takeReference());
         }
     }
 
