@@ -669,7 +669,9 @@ final class LogScope extends CopyingScope {
     /** Resets this scope, and releases its lock before the work that needs heap, such as the deferred tasks. */
     private void close() {
         InstanceLock held = lock;
-        touches = null;
+        if (touches != null) { // With G1, even a store of null has a barrier.
+            touches = null;
+        }
         if (caches != null) {
             caches.end(null);
         }

@@ -309,7 +309,9 @@ public final class UndoLog extends EntryStack {
     void finishOutermostCall(boolean isRolledBack) {
         Residence.Completion sharedCommit = completion;
         try {
-            completion = null;
+            if (sharedCommit != null) { // With G1, even a store of null has a barrier.
+                completion = null;
+            }
             endTransaction(); // Before the deferred tasks, whose list needs heap.
             if (sharedCommit != null) {
                 sharedCommit.complete(isRolledBack);
@@ -321,8 +323,8 @@ public final class UndoLog extends EntryStack {
 
     private void endTransaction() {
         HeldLocks ended = unit;
-        unit = null;
         if (ended != null) {
+            unit = null;
             ended.release();
         }
     }
