@@ -13,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class LockedOutAlternatesTest {
         private final List<String> lines = new ArrayList<>();
         private String owner = "ann";
         private int paid;
+        private final AtomicInteger visits = new AtomicInteger();
 
         @Checkpointed
         void hold(Runnable meanwhile) {
@@ -115,6 +117,16 @@ class LockedOutAlternatesTest {
             return "preview of " + lines.stream().sorted().toList();
         }
 
+        @Atomic(lockTimeout = 1, lockTimeoutUnit = ChronoUnit.MILLIS)
+        @Redundant(alternates = "lastVisit")
+        int visit() {
+            return visits.incrementAndGet();
+        }
+
+        private int lastVisit() {
+            return visits.get();
+        }
+
         private class Payment implements Runnable {
             @Override
             public void run() {
@@ -142,6 +154,11 @@ class LockedOutAlternatesTest {
     @Test
     void alternateThatReadsOnlyValues_answers() {
         assertThat(Account.close(account)).isEqualTo("ann is busy");
+    }
+
+    @Test
+    void alternateThatReadsAnUntrackedPart_doesNotRun_andTheErrorNamesTheRemedy() {
+        assertThatThrownBy(account::visit).cause().hasMessageContainingAll("lastVisit", "@Fallback");
     }
 
     @Test

@@ -62,9 +62,6 @@ public final class MemberAccesses extends MethodVisitor {
         /** Whether the instruction yields a value that is not discarded by a {@code pop}. */
         public boolean resultUsed;
 
-        /** Whether the value is duplicated on the stack, so that several instructions use it. */
-        public boolean isDuplicated;
-
         /** The next access in the same method. */
         public @Nullable Access next;
 
@@ -171,9 +168,6 @@ public final class MemberAccesses extends MethodVisitor {
             }
             adjustStack(size, 0);
         } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
-            if (origins.get(height - 1) instanceof Access top) {
-                top.isDuplicated = true;
-            }
             // The three variants of DUP add one slot, and those of DUP2 add two.
             adjustStack(0, opcode < Opcodes.DUP2 ? 1 : 2);
         } else {

@@ -16,27 +16,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
  * Finds the alternates of an atomic method that need none of its locks, because they neither write a field of its
- * object or arguments, nor obtain a reference to mutable state from one. A query that yields a value, such as
- * {@code prices.get(name)}, obtains none. The search follows each call that names one of their types. An alternate that
- * it cannot follow needs the locks. Not thread-safe.
+ * object or arguments, nor read one that refers to mutable state. The search follows each call that names one of their
+ * types. An alternate that it cannot follow needs the locks. Not thread-safe.
  */
 public final class LockFreeAlternates {
-    /** The methods of the JDK's collections and atomics that return a primitive, an element, or a copy. */
-    private static final Set<String> QUERIES =
-            Set.of("size", "isEmpty", "contains", "containsKey", "get", "getOrDefault", "peek", "sum", "copyOf");
-
-    /** A generic signature whose type arguments, the first group, are plain classes. */
-    private static final Pattern OF_PLAIN_CLASSES = Pattern.compile("L[^;<]+<((?:L[^;<]+;)+)>;");
-
     private final ClassIndex index;
     private final Types types;
 
@@ -98,41 +87,7 @@ public final class LockFreeAlternates {
                 .flatMap(each -> each.field(use.name()).stream())
                 .findFirst()
                 .orElse(null);
-        if (field == null) {
-            return true;
-        }
-        boolean readsValue =
-                !access.isWrite() && (isValue(use.descriptor(), new HashSet<>()) || isQueried(field, access));
-        return State.has(field) && !readsValue;
-    }
-
-    /** Returns whether the object that is read from a field goes only to a query of the JDK that yields values. */
-    private boolean isQueried(FieldModel field, Access read) {
-        Access consumer = read.next;
-        while (consumer != null && consumer.origin != read) {
-            consumer = consumer.next;
-        }
-        if (consumer == null || consumer.isLambda() || read.isDuplicated || !isQuery(consumer.use)) {
-            return false;
-        }
-        return Type.getReturnType(consumer.use.descriptor()).getSort() < Type.ARRAY || holdsOnlyValues(field);
-    }
-
-    private boolean isQuery(Use use) {
-        String owner = use.owner();
-        return !use.isField()
-                && QUERIES.contains(use.name())
-                && RawClassFile.isPlatform(owner)
-                && (types.is(owner, "java/util/Collection")
-                        || types.is(owner, "java/util/Map")
-                        || owner.startsWith("java/util/concurrent/atomic/"));
-    }
-
-    private boolean holdsOnlyValues(FieldModel field) {
-        Matcher signature = OF_PLAIN_CLASSES.matcher(Objects.requireNonNullElse(field.signature(), ""));
-        return signature.matches()
-                && RawClassFile.isPlatform(Type.getType(field.descriptor()).getInternalName())
-                && Arrays.stream(signature.group(1).split("(?<=;)")).allMatch(each -> isValue(each, new HashSet<>()));
+        return field == null || (State.has(field) && (access.isWrite() || !isValue(Type.getType(use.descriptor()))));
     }
 
     private boolean namesLocked(Use called) {
@@ -149,21 +104,9 @@ public final class LockFreeAlternates {
                 && locked.stream().anyMatch(each -> types.is(each, name) || types.is(name, each));
     }
 
-    /** Returns whether a type is primitive, immutable in the JDK, an enum, or a record of such types. */
-    private boolean isValue(String descriptor, Set<String> seenRecords) {
-        Type type = Type.getType(descriptor);
-        if (type.getSort() <= Type.ARRAY) {
-            return type.getSort() < Type.ARRAY;
-        }
-        if (CapturableTypes.verdict(type.getClassName()).kind() == CapturableTypes.Kind.SHARED) {
-            return true;
-        }
-        ClassModel model = index.find(type.getInternalName()).orElse(null);
-        if (model == null || !"java/lang/Record".equals(model.superName())) {
-            return model != null && (model.access() & Opcodes.ACC_ENUM) != 0;
-        }
-        return !seenRecords.add(descriptor)
-                || model.fields().stream().allMatch(each -> each.isStatic() || isValue(each.descriptor(), seenRecords));
+    private static boolean isValue(Type type) {
+        return type.getSort() < Type.ARRAY
+                || CapturableTypes.verdict(type.getClassName()).kind() == CapturableTypes.Kind.SHARED;
     }
 
     private List<ClassModel> superclasses(Use use) {
