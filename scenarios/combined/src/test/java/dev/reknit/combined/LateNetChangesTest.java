@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A late call times out if it has reverted its writes, or has written only to collections that it has created. */
+/** A late call times out if it has reverted its writes. */
 @ReknitTest
 class LateNetChangesTest {
     static class Counter {
@@ -42,7 +42,6 @@ class LateNetChangesTest {
         private boolean busy;
         private String status = "idle";
         private final int[] slots = new int[1_000];
-        private final List<Object> parts = new ArrayList<>();
         private final Set<String> keys = ConcurrentHashMap.newKeySet();
         private final List<Collection<String>> pending =
                 List.of(new HashSet<>(), keys, new ArrayList<>(), new ArrayDeque<>());
@@ -136,26 +135,6 @@ class LateNetChangesTest {
         }
 
         assertThat(stock.count).isZero();
-    }
-
-    @Test
-    void temporaryListsOfManyReceivers_areNoChange() {
-        assertTimesOut(() -> {
-            for (int i = 0; i < 1_100; i++) {
-                new Desk().newList();
-            }
-        });
-    }
-
-    @Test
-    void temporaryListBesideALargeStateWithAView_isNoChange() {
-        desk.parts.add(desk.newList().subList(0, 1));
-        for (int i = 0; i < 101_000; i++) {
-            desk.parts.add(new int[1]);
-        }
-
-        assertTimesOut(desk::newList);
-        desk.late(() -> desk.parts.add(desk.newList()));
     }
 
     @Checkpointed

@@ -61,8 +61,8 @@ final class LogScope extends CopyingScope {
     /** Whether this is the scope of a journaled call. */
     private boolean isJournaled;
 
-    /** The depth of the nearest scope of a method with a timeout, which may be this one; -1 if there is none. */
-    private int timedDepth;
+    /** Whether this scope, or an enclosing one, is that of a method with a timeout. */
+    private boolean isTimed;
 
     /** The savepoint that this scope implements; null if this is the scope of a call. */
     private @Nullable ScopeSavepoint savepoint;
@@ -94,9 +94,6 @@ final class LogScope extends CopyingScope {
 
     /** The other receivers whose nested calls have left entries, for {@link TimedScopes}; null until needed. */
     private @Nullable OtherReceivers others;
-
-    /** The collections that this call has created, if its method has a timeout; null until needed. */
-    private @Nullable CreatedCollections created;
 
     /** The objects whose nested calls are already in the journal, and that must commit again after a rollback. */
     private final Compensations compensations = new Compensations();
@@ -131,15 +128,11 @@ final class LogScope extends CopyingScope {
         undone = false;
         isJournaled = false;
         isInRedoRecord = false;
-        timedDepth = plan.timedMethod() != null ? depth : enclosingTimedDepth();
+        isTimed = plan.timedMethod() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         startPosition = log.mark();
         arrayEntriesBefore = log.arrays().entryCount();
         redundantReferences = 0;
         copied = null;
-    }
-
-    private int enclosingTimedDepth() {
-        return depth == 0 ? -1 : log.scope(depth - 1).timedDepth;
     }
 
     /** Makes the copies that precede the call, and returns this scope. If that fails, the scope is closed. */
@@ -631,10 +624,7 @@ final class LogScope extends CopyingScope {
     /** Transfers this scope's entries and copies to the enclosing scope. */
     private void handOver() {
         LogScope outer = log.scope(depth - 1);
-        if (created != null && outer.timedDepth >= 0) {
-            created.passTo(log.scope(outer.timedDepth).created());
-        }
-        if (outer.timedDepth >= 0 && log.mark() != startPosition) {
+        if (outer.isTimed && log.mark() != startPosition) {
             outer.others().addAll(others());
             if (self != outer.self && savepoint == null) {
                 outer.others().add(self);
@@ -681,8 +671,8 @@ final class LogScope extends CopyingScope {
         lock = null;
         copied = null;
         wrappers = null;
-        if (timedDepth >= 0) {
-            clearTimed();
+        if (others != null) {
+            others.clear();
         }
         savepoint = null;
         inheritedListener = null;
@@ -700,15 +690,6 @@ final class LogScope extends CopyingScope {
         }
         if (verificationFailure != null) {
             throw verificationFailure;
-        }
-    }
-
-    private void clearTimed() {
-        if (others != null) {
-            others.clear();
-        }
-        if (created != null) {
-            created.clear();
         }
     }
 
@@ -751,19 +732,6 @@ final class LogScope extends CopyingScope {
             others = new OtherReceivers();
         }
         return others;
-    }
-
-    CreatedCollections created() {
-        if (created == null) {
-            created = new CreatedCollections();
-        }
-        return created;
-    }
-
-    void noteCreated(Object collection) {
-        if (timedDepth >= 0) {
-            log.scope(timedDepth).created().add(collection);
-        }
     }
 
     boolean isJournaled() {

@@ -15,9 +15,6 @@ final class OtherReceivers {
     private int count;
     private boolean isIncomplete;
 
-    /** Whether a receiver may be durable. Its state outlasts the call, even if the call has created it. */
-    private boolean mayBeDurable;
-
     /** Adds a receiver. Null stands for a static method, whose state is unknown. */
     void add(@Nullable Object receiver) {
         for (int i = 0; i < count; i++) {
@@ -25,7 +22,6 @@ final class OtherReceivers {
                 return;
             }
         }
-        mayBeDurable |= receiver == null || InstanceLock.isDurable(receiver);
         if (receiver == null || count == CAPACITY) {
             isIncomplete = true;
         } else {
@@ -35,7 +31,6 @@ final class OtherReceivers {
 
     void addAll(OtherReceivers nested) {
         isIncomplete |= nested.isIncomplete;
-        mayBeDurable |= nested.mayBeDurable;
         for (int i = 0; i < nested.count; i++) {
             add(nested.receivers[i]);
         }
@@ -45,21 +40,14 @@ final class OtherReceivers {
         return count == 0 && !isIncomplete;
     }
 
-    /**
-     * Returns whether one of the objects in a set may be a receiver or one of its parts.
-     *
-     * @param areNew whether the call has created all of these objects
-     */
-    boolean mayReach(Set<Object> targets, boolean areNew) {
-        Boolean found = PathSearch.reaches(Arrays.copyOf(receivers, count), targets::contains);
-        boolean isUnknown = found == null || isIncomplete;
-        return Boolean.TRUE.equals(found) || (isUnknown && (!areNew || mayBeDurable));
+    /** Returns false only if none of the objects in a set is a receiver or one of its parts. */
+    boolean mayReach(Set<Object> targets) {
+        return isIncomplete || PathSearch.mayReach(Arrays.copyOf(receivers, count), targets);
     }
 
     void clear() {
         Arrays.fill(receivers, 0, count, null);
         count = 0;
         isIncomplete = false;
-        mayBeDurable = false;
     }
 }

@@ -39,6 +39,11 @@ final class PathSearch implements Codec.References {
         return search(root, each -> each == target, /* unwraps= */ false).found;
     }
 
+    /** Returns false only if none of the objects in a set is the root or one of its parts. */
+    static boolean mayReach(Object root, Set<Object> targets) {
+        return !Boolean.FALSE.equals(reaches(root, targets::contains));
+    }
+
     /** Returns whether the root or one of its parts is a target; null if the search cannot tell. */
     static @Nullable Boolean reaches(Object root, Predicate<Object> target) {
         PathSearch search = search(root, target, /* unwraps= */ true);

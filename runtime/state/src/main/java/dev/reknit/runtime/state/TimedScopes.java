@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A search that cannot tell, as in a very large graph, returns null. That counts as a change, unless the receiver is
- * durable and can tell from its own parts, or the call has written only to {@link CreatedCollections}. A late call's
+ * durable and can tell from its own parts. A late call's
  * {@link RevertedWrites} do not count at all.
  *
  * <p>The policies cannot depend on this module. They call the static methods of the superclass, which delegate to the
@@ -90,9 +90,7 @@ final class TimedScopes extends KeptChanges {
             if (writes.hasPossiblePart && PathSearch.reaches(self, written::contains) == null) {
                 return true;
             }
-            boolean areNew = scope.created().containsAll(written);
-            if (areOutsideOfReceivers(written, areNew, scope, self)) {
-                last.areNew = areNew;
+            if (areOutsideOfReceivers(written, scope, self)) {
                 last.maybeTemporary = written.stream().map(WeakReference::new).toList();
             }
             return true;
@@ -101,22 +99,19 @@ final class TimedScopes extends KeptChanges {
         }
     }
 
-    private static boolean areOutsideOfReceivers(Set<Object> written, boolean areNew, LogScope scope, Object self) {
+    private static boolean areOutsideOfReceivers(Set<Object> written, LogScope scope, Object self) {
         // An Undo in the set stands for a changed object that its entry cannot identify.
         boolean areAllIdentified = written.stream().noneMatch(Undo.class::isInstance);
         return areAllIdentified
-                && !mayBeInReceiver(scope, self, written, areNew)
-                && !scope.others().mayReach(written, areNew);
+                && !mayBeInReceiver(scope, self, written)
+                && !scope.others().mayReach(written);
     }
 
     /** Returns false only if no written object is the receiver or one of its parts. */
-    private static boolean mayBeInReceiver(LogScope scope, Object self, Set<Object> written, boolean areNew) {
+    private static boolean mayBeInReceiver(LogScope scope, Object self, Set<Object> written) {
         Boolean found = PathSearch.reaches(self, written::contains);
         if (found != null) {
             return found;
-        }
-        if (areNew) {
-            return false;
         }
         // The search cannot tell. A durable object knows its parts, however many they are, but the listener of a
         // replicated object does not answer that question.
@@ -138,9 +133,6 @@ final class TimedScopes extends KeptChanges {
         Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
         last.maybeTemporary.forEach(each -> written.add(each.get()));
         Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
-        if (last.areNew) {
-            return Boolean.TRUE.equals(PathSearch.reaches(roots, written::contains));
-        }
         Boolean found = PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each));
         return found == null || found;
     }
@@ -178,9 +170,6 @@ final class TimedScopes extends KeptChanges {
         /** The written objects, if they are temporary unless they belong to an argument; otherwise null. */
         @Nullable
         List<WeakReference<Object>> maybeTemporary;
-
-        /** Whether the attempt has created all objects in {@code maybeTemporary}. */
-        boolean areNew;
     }
 
     /** Finds the writes of a scope. An object that was copied as a precaution counts only if it has changed. */

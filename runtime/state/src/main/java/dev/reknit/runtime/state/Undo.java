@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public abstract class Undo {
      * @param isOldest whether this is the call's first entry for the location, and so has the old contents
      * @param isNewest whether it is the last one
      */
+    @Internal
     protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
         return false;
     }

@@ -402,16 +402,6 @@ public final class UndoLog extends EntryStack {
         return log == null ? 0 : log.initialMark;
     }
 
-    /** Like {@link #newborn()}, for a tracked collection. A call with a timeout also notes that it has created it. */
-    public static long newborn(Marked collection) {
-        UndoLog log = current();
-        if (log == null) {
-            return 0;
-        }
-        log.scopes.innermost().noteCreated(collection);
-        return log.initialMark;
-    }
-
     // ---- copying untracked objects
 
     /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */

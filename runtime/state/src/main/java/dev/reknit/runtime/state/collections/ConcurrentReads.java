@@ -33,7 +33,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }

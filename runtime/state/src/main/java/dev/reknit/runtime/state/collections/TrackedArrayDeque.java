@@ -26,7 +26,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -300,7 +300,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     public TrackedArrayDeque<E> clone() {
         TrackedArrayDeque<E> copy = (TrackedArrayDeque<E>) super.clone();
         copy.elements = new Elements(copy, elements);
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

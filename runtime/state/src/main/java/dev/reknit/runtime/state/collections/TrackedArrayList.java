@@ -37,7 +37,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -397,7 +397,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     public Object clone() {
         TrackedArrayList<?> copy = (TrackedArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

@@ -22,7 +22,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -221,7 +221,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public Object clone() {
         TrackedBitSet copy = (TrackedBitSet) super.clone();
         copy.splices = new SpliceSource();
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

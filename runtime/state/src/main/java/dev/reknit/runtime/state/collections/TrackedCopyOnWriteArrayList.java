@@ -51,7 +51,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     transient @Nullable TrackedCopyOnWriteArraySet<E> enclosingSet;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -422,7 +422,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public Object clone() {
         TrackedCopyOnWriteArrayList<?> copy = (TrackedCopyOnWriteArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

@@ -27,7 +27,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -120,7 +120,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     public TrackedEnumMap<K, V> clone() {
         TrackedEnumMap<K, V> copy = (TrackedEnumMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

@@ -49,7 +49,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -341,7 +341,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public TrackedHashMap<K, V> clone() {
         TrackedHashMap<K, V> copy = (TrackedHashMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

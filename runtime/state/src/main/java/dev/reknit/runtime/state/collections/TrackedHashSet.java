@@ -24,7 +24,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -125,7 +125,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     public TrackedHashSet<E> clone() {
         TrackedHashSet<E> copy = (TrackedHashSet<E>) super.clone();
         copy.entries = copy.new Log(entries);
-        copy.mark = UndoLog.newborn(copy);
+        copy.mark = UndoLog.newborn();
         return copy;
     }
 

@@ -31,7 +31,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn(this); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
