@@ -122,7 +122,11 @@ public final class AtomicGate {
     AtomicCall openUnlocked(@Nullable Object self) {
         AtomicGate detached = new AtomicGate(gate.detachedFrom(self), alternate);
         detached.statistics = currentStatistics();
-        return detached.open(/* self= */ null, /* arguments= */ null);
+        AtomicCall call = detached.open(/* self= */ null, /* arguments= */ null);
+        if (call.meters != null) { // The call has its own unit.
+            call.unit.skipCopiesOnRead();
+        }
+        return call;
     }
 
     private Scope reserveConnectionsAndOpen(

@@ -88,6 +88,9 @@ public abstract class HeldLocks {
     @Nullable
     Site poolUser;
 
+    /** Set by {@link #skipCopiesOnRead}. */
+    boolean skipsCopiesOnRead;
+
     /** Creates an instance that holds no locks. */
     protected HeldLocks() {}
 
@@ -100,6 +103,15 @@ public abstract class HeldLocks {
     @Internal
     public final void usePoolsAs(Site alternate) {
         poolUser = alternate;
+    }
+
+    /**
+     * Keeps the outermost call from copying the untracked objects that it reads, because it has not locked its
+     * receiver. A rollback would restore such a copy over the commits of other threads.
+     */
+    @Internal
+    public final void skipCopiesOnRead() {
+        skipsCopiesOnRead = true;
     }
 
     // ---- implemented by the transaction

@@ -442,6 +442,9 @@ public final class UndoLog extends EntryStack {
             lastClassWithoutCopy = object.getClass();
             return;
         }
+        if (unit != null && unit.skipsCopiesOnRead && depth() == 1) {
+            return;
+        }
         // A synchronized view needs no copy if a tracked collection behind it logs the changes. A call that may be
         // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
         boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
