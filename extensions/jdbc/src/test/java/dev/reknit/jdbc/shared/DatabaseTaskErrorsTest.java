@@ -6,14 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Durability;
 import dev.reknit.jdbc.Customer;
 import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.jdbc.lease.ProcessLease;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.RemoteFolder;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
-import dev.reknit.runtime.store.StoreException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -55,22 +57,28 @@ class DatabaseTaskErrorsTest {
         }
     }
 
+    /** Opens the store only after the outage, since its writer thread could receive the error instead of the probe. */
     @Test
-    void errorInTheProbeOfAnOutage_stillResumesTheStore() {
+    void errorInTheProbeOfAnOutage_stillResumesTheStore() throws IOException {
         try (Environment.Binding here = database.environment.bind();
-                Store store = FolderStore.open(database.open(), FolderStoreSettings.DEFAULTS)) {
+                JdbcFolder folder = database.open()) {
             database.wire.setDown(true);
-            assertThatThrownBy(() -> store.append(1, data -> data.putInt(1), Durability.SYNC))
-                    .isInstanceOf(StoreException.class);
+            folder.create("pending").close();
+            assertThatThrownBy(folder::sync).isInstanceOf(RemoteFolder.UnavailableException.class);
             database.wire.setDown(false);
             database.wire.before(database.wire.messages() + 1, this::fail);
 
-            while (store.outage() != null) {
+            while (folder.outage() != null) {
                 database.time.advance(Duration.ofMillis(100));
             }
 
             assertThat(errors).hasValue(1);
-            assertThat(store.append(1, data -> data.putInt(2), Durability.SYNC)).isPositive();
+            assertThat(folder.list()).contains("pending");
+            folder.delete("pending");
+            try (Store store = FolderStore.open(folder, FolderStoreSettings.DEFAULTS)) {
+                assertThat(store.append(1, data -> data.putInt(2), Durability.SYNC))
+                        .isPositive();
+            }
         }
     }
 
