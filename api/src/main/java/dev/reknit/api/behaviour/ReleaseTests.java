@@ -29,6 +29,11 @@ public final class ReleaseTests {
     /** The entries for uncompilable files that no error of the compiler has confirmed yet. */
     private static final String UNCONFIRMED = "unconfirmed.txt";
 
+    /** The tests of private names and of the layout of their own checkout. Only their current form runs. */
+    private static final Pattern STRUCTURAL = Pattern.compile("dev.reknit.(manual.Reference|runtime.ColdStart"
+            + "|releases.Milestones|house.(Architecture|ClassNames|Documents|FieldRoles|LocationParsing|Messages"
+            + "|Providers|Readme|SmokeCases|Tidy))Test");
+
     private final Path current;
     private final Path checkout;
     private final String release;
@@ -47,13 +52,14 @@ public final class ReleaseTests {
      */
     public static void main(String[] arguments) throws IOException {
         ReleaseTests tests = new ReleaseTests(Path.of(arguments[0]), Path.of(arguments[1]), arguments[2]);
+        List<String> violations;
         if (arguments[3].equals("select")) {
             tests.requireCurrentTestsOfRaces();
             tests.select(arguments[4].equals("all"), arguments[5].equals("slow"), Pattern.compile(arguments[6]));
-            return;
+            violations = new ReferencePages(tests.checkout).lostIn(new ReferencePages(tests.current));
+        } else {
+            violations = arguments[3].equals("drop") ? tests.dropUncompilable(Path.of(arguments[4])) : tests.judge();
         }
-        List<String> violations =
-                arguments[3].equals("drop") ? tests.dropUncompilable(Path.of(arguments[4])) : tests.judge();
         if (!violations.isEmpty()) {
             violations.forEach(each -> System.out.printf("  %." + MAX_MESSAGE_LENGTH + "s%n", each));
             System.out.println(
@@ -91,6 +97,7 @@ public final class ReleaseTests {
         Set<JavaSource> changed = sources.testsChangedIn(current);
         List<JavaSource> due = sources.tests().stream()
                 .filter(each -> paths.matcher(each.path()).find())
+                .filter(each -> !STRUCTURAL.matcher(each.type()).matches())
                 .filter(each -> changed.contains(each)
                         || lists(accepted.failing(), each)
                         || (alsoUnchanged && !each.checksTheCheckout()))
