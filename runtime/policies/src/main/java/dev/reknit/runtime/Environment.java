@@ -8,6 +8,7 @@ import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.ReplanAware;
 import dev.reknit.runtime.metrics.Metrics;
 import dev.reknit.runtime.time.Clock;
@@ -670,6 +671,19 @@ public final class Environment {
      */
     public void publish(Event event, @Nullable Throwable failure) {
         publish(event, failure, /* run= */ null);
+    }
+
+    /**
+     * Publishes that a rollback has kept changes, and keeps all policies from repeating the calls that the current
+     * thread is in.
+     *
+     * @param parts describes the data that was not rolled back
+     * @param failure the exception of the call; null if its result was rejected
+     */
+    @Internal
+    public void reportRollbackConflict(Site site, String parts, @Nullable Throwable failure) {
+        Repeats.forbidAfterConflict(failure);
+        publish(RuntimeCode.ROLLBACK_CONFLICT.with(site, parts));
     }
 
     /**

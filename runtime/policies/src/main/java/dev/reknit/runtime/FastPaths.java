@@ -89,6 +89,19 @@ final class FastPaths {
         }
     }
 
+    /**
+     * Counts a rollback conflict, and returns its number. From the first one on, every call that may be repeated has a
+     * mark, which distinguishes the calls that enclose a conflict from later ones.
+     */
+    static synchronized long countConflict() {
+        AttemptMark.use();
+        long number = AttemptMark.countConflict();
+        if (number == 1) {
+            clearAllCaches();
+        }
+        return number;
+    }
+
     /** Drops the gates of a class loader, so that a change of the configuration does not recreate their state. */
     static synchronized void unregister(ClassLoader loader) {
         GATES.removeIf(each -> each.target().site().owner().getClassLoader() == loader);

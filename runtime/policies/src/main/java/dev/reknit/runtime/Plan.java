@@ -31,6 +31,7 @@ final class Plan {
     private final @Nullable Overrides configured;
     private final List<Admission> admissions = new ArrayList<>();
 
+    private final boolean mayRepeat;
     private final boolean encloses;
     private final boolean awaitsPermits;
 
@@ -58,7 +59,8 @@ final class Plan {
         this.configured = configured;
         this.classification = classification;
         this.awaitsPermits = configured == null || !configured.followsResilience4j();
-        this.encloses = !classification.isDeclaredIdempotent() && (has("Retry") || has("Hedge") || has("Redundant"));
+        this.mayRepeat = has("Retry") || has("Hedge") || has("Redundant");
+        this.encloses = mayRepeat && !classification.isDeclaredIdempotent();
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {
             Admission admission = policies.get(i).admission();
@@ -142,6 +144,11 @@ final class Plan {
      */
     boolean encloses() {
         return encloses;
+    }
+
+    /** Returns whether the plan has a policy that may make a second attempt. */
+    boolean mayRepeat() {
+        return mayRepeat;
     }
 
     /** Returns whether a retry after a rate limit's rejection waits for the next permit. Resilience4j's does not. */

@@ -8,6 +8,7 @@ import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.CallMarks;
+import dev.reknit.runtime.repeat.ConflictFailures;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
@@ -33,9 +34,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>In {@link #end}, {@code charge} unmarks them if it has turned out to be safe to repeat.
  *   <li>When {@code checkout} fails, {@link #permits} refuses the retry if it is still marked.
  * </ol>
+ *
+ * <p>The marks also record a <i>rollback conflict</i>, after which a failed attempt has left changes behind. That
+ * forbids a repetition even of an idempotent call.
  */
 final class Repeats {
     private static final String DECLARE_IDEMPOTENT = "declare @Idempotent if executing the call twice is safe";
+    private static final String CONFLICT = "a rollback has kept changes, because another thread wrote the same data";
+    private static final String USE_ATOMIC = "annotate the methods that write this data with @Atomic";
 
     private final Run run;
     private final Classification classification;
@@ -47,6 +53,8 @@ final class Repeats {
      * policies of MicroProfile's interceptor take no part in marks.
      */
     private final boolean tracksInnerCalls;
+
+    private final boolean mayRepeat;
 
     /**
      * The pool member that {@link #beginAttempt} or {@link #permits} has last received, for {@link #end}; null for a
@@ -79,12 +87,22 @@ final class Repeats {
         this.firstAttempts =
                 run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : way.firstAttempts();
         this.tracksInnerCalls = way.plan().encloses() && !run.method().isIntercepted();
+        this.mayRepeat = way.plan().mayRepeat();
         String name = firstAttempts == null ? way.name() : firstAttempts.name();
         this.marks = beganOnFastPath ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
     }
 
     static String nameOf(Guarded method) {
         return method.site().owner().getName() + '.' + method.site().member();
+    }
+
+    /** Forbids repeating the calls that this thread is in, and any other running call that the failure reaches. */
+    static void forbidAfterConflict(@Nullable Throwable failure) {
+        long number = FastPaths.countConflict();
+        AttemptMark.current().addConflict();
+        if (failure != null) {
+            ConflictFailures.add(failure, number);
+        }
     }
 
     // ---- attempts
@@ -99,7 +117,14 @@ final class Repeats {
      * member.
      */
     AttemptMark.Binding beginAttempt() {
-        return run.method().isPooled() ? AttemptMark.Binding.NONE : beginAttempt(/* callee= */ null);
+        if (run.method().isPooled()) {
+            return AttemptMark.Binding.NONE;
+        }
+        // An abandoned attempt may have rolled back after this one was permitted.
+        if (hasConflict(/* outcome= */ null)) {
+            throw new RefusedCallException(run.method().site() + " is not repeated: " + CONFLICT + "; " + USE_ATOMIC);
+        }
+        return beginAttempt(/* callee= */ null);
     }
 
     /**
@@ -119,7 +144,10 @@ final class Repeats {
                     + " is not known to be idempotent, and another attempt of an enclosing call has already started such"
                     + " a call; " + DECLARE_IDEMPOTENT + ", or remove the enclosing hedge or retry");
         }
-        return tracksInnerCalls ? marks.beginAttempt() : AttemptMark.Binding.NONE;
+        if (tracksInnerCalls) {
+            return marks.beginAttempt();
+        }
+        return mayRepeat ? marks.beginIdempotentAttempt() : AttemptMark.Binding.NONE;
     }
 
     /** Decides whether the next attempt marks the enclosing calls, and records whether that is provisional. */
@@ -156,7 +184,8 @@ final class Repeats {
         if (condition == Repeat.NEVER) {
             return false;
         }
-        Objection objection = ownObjection(condition, callee, outcome);
+        Objection objection =
+                hasConflict(outcome) ? new Objection(CONFLICT, USE_ATOMIC) : ownObjection(condition, callee, outcome);
         if (objection == null) {
             objection = innerObjection(condition, outcome);
         }
@@ -170,6 +199,12 @@ final class Repeats {
                     describe(outcome)));
         }
         return objection == null;
+    }
+
+    private boolean hasConflict(@Nullable Object outcome) {
+        return mayRepeat
+                && AttemptMark.conflicts() > 0
+                && marks.hasConflict(Causes.reachable(outcome instanceof Throwable failure ? failure : null));
     }
 
     private String describe(@Nullable Object outcome) {

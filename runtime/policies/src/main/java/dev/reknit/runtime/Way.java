@@ -257,11 +257,15 @@ public final class Way {
 
     /**
      * Returns whether the marked variant is needed instead: the call may set marks, or may be repeated and so must see
-     * the marks of the calls within it. The policies of MicroProfile's interceptor take no part in marks.
+     * the marks of the calls within it. The policies of MicroProfile's interceptor need marks only for rollback
+     * conflicts.
      */
     private boolean lacksMarks() {
         if (firstAttempts != null) {
             return false;
+        }
+        if (plan.mayRepeat() && AttemptMark.conflicts() > 0) {
+            return true;
         }
         boolean setsMarks = plan.classification().effect() != Effect.NONE;
         boolean needsMarks = setsMarks || (plan.encloses() && AttemptMark.isUsed());

@@ -65,6 +65,7 @@ public record Key(String type, String method, String parameters, String policy, 
     private static final Set<String> OF_PROCESS = Set.of(
             "reknit/jmx/enabled",
             "reknit/metrics/exact",
+            "reknit/rollbackScope",
             "reknit/telemetry",
             "reknit/threads/max",
             "reknit/threads/most",

@@ -119,6 +119,12 @@ public enum RuntimeCode implements Condition {
             "part changed during a failed call and was not rolled back, because another call used its object",
             "class",
             "check the data; set state for the module of the class, or pass the part to a method with @Atomic(arguments = true)"),
+    ROLLBACK_CONFLICT(
+            "checkpoint",
+            WARN,
+            "changes of a failed call were kept, because another thread wrote the same data",
+            "method parts",
+            "check the data; annotate the methods that write it with @Atomic"),
     APPLICATION_NOTICE("extension", WARN, "notice published by the application", "", ""),
     LISTENER_FAILED("runtime", WARN, "event listener failed", "listener failure", ""),
     SERVICE_PROVIDER_SKIPPED("runtime", WARN, "service provider could not be loaded", "service failure", ""),

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class AttemptMark {
     private static volatile boolean used;
 
+    /** The number of rollback conflicts in this process. */
+    private static volatile long conflicts;
+
     /** The mark of the call's first attempt, which holds the fields that apply to the whole call. */
     private final AttemptMark first;
 
@@ -42,6 +45,12 @@ public final class AttemptMark {
 
     /** Whether the call makes no further attempt. */
     private boolean ended;
+
+    /** The value of {@link #conflicts} when the call began. */
+    private long conflictsBefore;
+
+    /** Whether a rollback within any attempt has kept changes. */
+    private boolean hasConflict;
 
     /** Restores the thread's previous mark. */
     public interface Binding extends AutoCloseable {
@@ -94,6 +103,7 @@ public final class AttemptMark {
         parent = enclosing;
         count = 0;
         total = 0;
+        conflictsBefore = conflicts;
         return this;
     }
 
@@ -161,7 +171,41 @@ public final class AttemptMark {
         copy.count = count;
         copy.total = count;
         copy.latest = first.latest;
+        copy.hasConflict = first.hasConflict;
         copy.shared = true;
+    }
+
+    // ---- rollback conflicts
+
+    /** Returns the number of rollback conflicts so far. After the first, idempotent calls maintain marks too. */
+    public static long conflicts() {
+        return conflicts;
+    }
+
+    /** Counts a rollback conflict, and returns its number. */
+    public static synchronized long countConflict() {
+        return ++conflicts;
+    }
+
+    /** Records a rollback conflict in the call of this mark, which must be shared, and in all enclosing calls. */
+    public void addConflict() {
+        AttemptMark each = this;
+        while (each != null) {
+            synchronized (each.first) {
+                each.first.hasConflict = true;
+                each = each.parent;
+            }
+        }
+    }
+
+    boolean hasConflict() {
+        synchronized (first) {
+            return first.hasConflict;
+        }
+    }
+
+    long conflictsBefore() {
+        return first.conflictsBefore;
     }
 
     // ---- counting

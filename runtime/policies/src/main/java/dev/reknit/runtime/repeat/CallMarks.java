@@ -1,5 +1,6 @@
 package dev.reknit.runtime.repeat;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class CallMarks {
+    /** Stands for a first attempt without a mark. If its call may be repeated, it began before the first conflict. */
+    private static final long UNMARKED = -1;
+
     /** The name of the call's method. */
     private final String name;
 
@@ -21,7 +25,11 @@ public final class CallMarks {
     /** Whether this call is counted in the marks of the enclosing calls. */
     private boolean isCounted;
 
-    private CallMarks(String name, @Nullable AttemptMark attempt, boolean isCounted) {
+    /** The number of rollback conflicts in the process when the call began, or {@link #UNMARKED}. */
+    private long conflictsBefore;
+
+    private CallMarks(String name, @Nullable AttemptMark attempt, boolean isCounted, long conflictsBefore) {
+        this.conflictsBefore = conflictsBefore;
         this.name = name;
         this.attempt = attempt;
         this.isCounted = isCounted;
@@ -30,7 +38,7 @@ public final class CallMarks {
 
     /** Returns the marks of a call that has made no attempt, and has not {@linkplain FirstAttempts#enter entered}. */
     public static CallMarks begin(String name) {
-        return new CallMarks(name, /* attempt= */ null, /* isCounted= */ false);
+        return new CallMarks(name, /* attempt= */ null, /* isCounted= */ false, AttemptMark.conflicts());
     }
 
     /**
@@ -43,16 +51,19 @@ public final class CallMarks {
         if (stack.isOnTop(name)) {
             // The fast path has pushed a mark for the first attempt, which this object takes over.
             boolean isCounted = stack.isTopCounted();
-            return new CallMarks(name, stack.take(), isCounted);
+            AttemptMark first = stack.take();
+            return new CallMarks(name, first, isCounted, first.conflictsBefore());
         }
         // The first attempt has pushed no mark, for instance because it began before marks were used.
-        return new CallMarks(name, mayRepeat && AttemptMark.isUsed() ? stack.inherit() : null, /* isCounted= */ false);
+        AttemptMark inherited = mayRepeat && AttemptMark.isUsed() ? stack.inherit() : null;
+        return new CallMarks(name, inherited, /* isCounted= */ false, UNMARKED);
     }
 
     /** Discards the mark of the first attempt, because that attempt never ran. */
     public synchronized void discardAttempt() {
         endAttempts();
         attempt = null;
+        conflictsBefore = AttemptMark.conflicts();
     }
 
     /** Binds the mark of a new attempt to the current thread. */
@@ -64,6 +75,24 @@ public final class CallMarks {
             attempt = next;
         }
         return next.bind();
+    }
+
+    /** Like {@link #beginAttempt}, but all attempts have one mark, so that their nested calls never compete. */
+    public synchronized AttemptMark.Binding beginIdempotentAttempt() {
+        return attempt == null ? beginAttempt() : attempt.bind();
+    }
+
+    /**
+     * Returns whether a rollback within this call has kept changes.
+     *
+     * @param failures all exceptions that the latest outcome refers to
+     */
+    public synchronized boolean hasConflict(Set<Throwable> failures) {
+        if (ConflictFailures.hasAnyAfter(conflictsBefore, failures)) {
+            (attempt == null ? enclosing : attempt).addConflict();
+            return true;
+        }
+        return (attempt != null && attempt.hasConflict()) || (conflictsBefore == UNMARKED && enclosing.hasConflict());
     }
 
     /** Binds the mark of the latest attempt to the current thread again. */
