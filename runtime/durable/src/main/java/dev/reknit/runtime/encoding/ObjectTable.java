@@ -165,6 +165,10 @@ public final class ObjectTable extends Numbers {
         /** Called after a call on another object has ended and rolled back its writes. May block. */
         default void takenBackByAnother() {}
 
+        /** Called if the graph may be half rolled back, and must not be saved. Must not depend on free heap. */
+        @Internal
+        default void rollbackFailed() {}
+
         /** Called when an object was written that other graphs may also contain. It may have left this graph. */
         default void sharedWritten(Object part) {
             written(part);

@@ -125,6 +125,12 @@ public enum RuntimeCode implements Condition {
             "changes of a failed call were kept, because another thread wrote the same data",
             "method parts",
             "check the data; annotate the methods that write it with @Atomic"),
+    ROLLBACK_FAILED(
+            "checkpoint",
+            ERROR,
+            "failed call could not be rolled back, its changes are not stored",
+            "method failure",
+            "give the JVM more heap or stack; get or construct the objects of the call again, or restart"),
     APPLICATION_NOTICE("extension", WARN, "notice published by the application", "", ""),
     LISTENER_FAILED("runtime", WARN, "event listener failed", "listener failure", ""),
     SERVICE_PROVIDER_SKIPPED("runtime", WARN, "service provider could not be loaded", "service failure", ""),

@@ -34,6 +34,13 @@ final class Compensations {
         }
     }
 
+    /** Notifies these objects that a rollback has restored unknown parts of them. */
+    void rollbackFailed() {
+        for (RedoListener each : committed) {
+            each.compensationFailed();
+        }
+    }
+
     /**
      * Returns the tasks that commit these objects again, to be run after a rollback. That rollback will undo the log
      * entries from position {@code from} on, and restore the copies in {@code touched}.

@@ -732,6 +732,10 @@ public abstract class Keeper {
      */
     protected void takenBack() {}
 
+    /** Called if the state may be half rolled back, and must not be saved. Must neither block nor depend on heap. */
+    @Internal
+    protected void rollbackFailed() {}
+
     // ---- locking and decoding marks
 
     static Object markLock(Object object) {

@@ -96,7 +96,7 @@ final class LogScope extends CopyingScope {
     private @Nullable OtherReceivers others;
 
     /** The objects whose nested calls are already in the journal, and that must commit again after a rollback. */
-    private final Compensations compensations = new Compensations();
+    final Compensations compensations = new Compensations();
 
     // ---- the outcome
 
@@ -138,6 +138,7 @@ final class LogScope extends CopyingScope {
     /** Makes the copies that precede the call, and returns this scope. If that fails, the scope is closed. */
     Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         try {
+            HeapReserve.renew();
             if (Verification.isOn()) {
                 check = new RollbackCheck(this);
                 check.expect(plan, arguments, /* isAtomic= */ lock == null);
@@ -244,7 +245,7 @@ final class LogScope extends CopyingScope {
                 if (touches != null) { // No scope encloses this one, so retainReported is not needed.
                     withTouches(ScopeTouches::report);
                 }
-                checkSharedStoreCommit();
+                checkCommit(unit);
                 unit.commit(log);
             }
         } catch (Throwable failure) {
@@ -266,7 +267,7 @@ final class LogScope extends CopyingScope {
             }
             withTouches(ScopeTouches::report);
             withTouches(ScopeTouches::retainReported);
-            checkSharedStoreCommit();
+            checkCommit(/* unit= */ null);
             if (depth > 0) {
                 log.scope(depth - 1).compensations.add(journal);
             }
@@ -307,8 +308,7 @@ final class LogScope extends CopyingScope {
     boolean rollBack(boolean handsOver) {
         try {
             endNestedScopes();
-            List<RestoreFailure> failures = new ArrayList<>(0);
-            int unused = undo(failures, handsOver);
+            List<RestoreFailure> failures = log.failedRollback.undo(this, handsOver);
             if (!handsOver) {
                 forgetCopies();
             }
@@ -332,9 +332,12 @@ final class LogScope extends CopyingScope {
     private void endNestedScopesOrFail() {
         try {
             endNestedScopes();
-        } catch (VirtualMachineError exhausted) {
-            failed(exhausted);
-            throw exhausted;
+            if (log.unit() == null) { // A transaction checks at its commit.
+                log.failedRollback.checkCommit(/* unit= */ null);
+            }
+        } catch (Throwable failure) {
+            failed(failure);
+            throw failure;
         }
     }
 
@@ -347,12 +350,14 @@ final class LogScope extends CopyingScope {
             while (log.depth() > depth + 1) {
                 LogScope inner = log.scope(log.depth() - 1);
                 if (inner.savepoint == null) {
-                    inner.undo(new ArrayList<>(), /* handsOver= */ true);
+                    log.failedRollback.undo(inner, /* handsOver= */ true);
                 }
                 inner.end();
             }
         } catch (VirtualMachineError exhausted) {
+            log.failedRollback.failed(log.scope(log.depth() - 1), exhausted);
             for (int i = log.depth() - 1; i > depth; i--) {
+                log.failedRollback.ending(log.scope(i), log.scope(i).lock);
                 log.scope(i).close();
             }
             throw exhausted;
@@ -388,7 +393,8 @@ final class LogScope extends CopyingScope {
         return log.unit() == null && (isJournaled || (listener() != null && outermostOnItsObject() == this));
     }
 
-    private void checkSharedStoreCommit() {
+    private void checkCommit(@Nullable HeldLocks unit) {
+        log.failedRollback.checkCommit(unit);
         if (log.completion != null) {
             log.completion.beforeCommit(log, startPosition);
         }
@@ -435,19 +441,21 @@ final class LogScope extends CopyingScope {
     private void undoIfPlanSelects(Throwable failure) {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
-            if (plan.rollsBackOn().matches(failure)) {
+            if (log.failedRollback.isPendingIn(this) || plan.rollsBackOn().matches(failure)) {
                 undoAndPublish(plan, failure);
             }
         } catch (Throwable broken) {
-            // No memory or no stack left for restoring. An outer scope, if there is one, still restores everything.
+            if (!undone) {
+                log.failedRollback.failed(this, broken);
+            }
             RestoreFailure.attach(failure, broken);
         }
     }
 
     /** Rolls back, attaches any restore failures to the exception, and publishes the event. */
     private void undoAndPublish(CheckpointPlan plan, @Nullable Throwable failure) {
-        List<RestoreFailure> failures = new ArrayList<>(0);
-        int restored = undo(failures, /* handsOver= */ true);
+        List<RestoreFailure> failures = log.failedRollback.undo(this, /* handsOver= */ true);
+        int restored = log.rollback().restored();
         if (check != null) {
             check.compare(plan, failure);
         }
@@ -464,11 +472,11 @@ final class LogScope extends CopyingScope {
     }
 
     /**
-     * Rolls back, and returns the number of restored objects and changes. Undoing removes the entries, so the tasks
+     * Rolls back; only {@link FailedRollback#undo} calls this method. Undoing removes the entries, so the tasks
      * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
      * and the notifications of other objects' keepers. They run once the state is restored.
      */
-    private int undo(List<RestoreFailure> failures, boolean handsOver) {
+    void undo(List<RestoreFailure> failures, boolean handsOver) {
         // First, while the entries exist: collect the touches to restore, and prepare the tasks.
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> copiedObjects = copied;
@@ -503,7 +511,6 @@ final class LogScope extends CopyingScope {
         if (restored > 0 && log.completion != null) {
             log.completion.rolledBack(this::isUnusedByEnclosingCalls);
         }
-        return restored;
     }
 
     private List<Touch> touchesToRestore() {
@@ -543,6 +550,7 @@ final class LogScope extends CopyingScope {
     /** Notifies the listeners, passes entries and copies to the enclosing scope, and releases the lock. */
     private void end() {
         try {
+            undone |= log.failedRollback.ending(this, lock); // A failed rollback is no commit.
             notifyAndHandOver();
         } catch (Throwable failure) {
             if (depth == 0) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import java.util.function.Consumer;
 
 /**
@@ -23,4 +24,8 @@ public interface RedoListener {
      * @return the task that commits the restored state, to be run after the rollback; it does not throw
      */
     Runnable compensate(UndoLog log, Consumer<ChangedObjects> restored);
+
+    /** Called if such a rollback has thrown, so that the restored objects are unknown. The lock may not be held. */
+    @Internal
+    default void compensationFailed() {}
 }

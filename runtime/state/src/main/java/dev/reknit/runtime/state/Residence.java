@@ -62,6 +62,10 @@ public interface Residence {
     /** Releases a {@linkplain #isRetained retained} lock early, after all changes under it were rolled back. */
     default void leaveRolledBack() {}
 
+    /** Makes the next use of the object reload its state. Needs neither the lock nor heap. */
+    @Internal
+    default void discardState() {}
+
     /** Notes the result of a method, which the caller may use after the lock is released. */
     @Internal
     default void returned(Object result) {}

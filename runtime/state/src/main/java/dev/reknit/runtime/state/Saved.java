@@ -95,6 +95,8 @@ final class Saved<T, S> {
             wasRestored = true;
             failure = null;
             codec.write(object, contents);
+        } catch (OutOfMemoryError exhausted) {
+            throw exhausted; // The object may be half filled, so the rollback has failed.
         } catch (Throwable stopped) {
             failure = stopped;
         }

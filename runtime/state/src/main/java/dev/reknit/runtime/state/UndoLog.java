@@ -139,6 +139,7 @@ public final class UndoLog extends EntryStack {
     private final InterimChanges interim = new InterimChanges(this);
     private final ArrayMarks arrays = new ArrayMarks(this);
     private final Touches touches = new Touches(this);
+    final FailedRollback failedRollback = new FailedRollback(this);
 
     private UndoLog(ScopeSlot slot) {
         this.slot = slot;
@@ -317,6 +318,7 @@ public final class UndoLog extends EntryStack {
                 sharedCommit.complete(isRolledBack);
             }
         } finally {
+            failedRollback.report();
             runDeferred();
         }
     }

@@ -228,6 +228,12 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
+    public void rollbackFailed() {
+        drift().markDiverged(); // A standby gets a new copy of the state.
+        object().abandon();
+    }
+
+    @Override
     public boolean allowsTakeover() {
         return true;
     }

@@ -148,6 +148,11 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         return new Compensation(this, log, restored);
     }
 
+    @Override
+    public void compensationFailed() {
+        unsaved().pending().lostUnknown();
+    }
+
     // ---- records
 
     @Override

@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Residence;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +40,9 @@ public final class ObjectContext {
     private static final String FAILED_REASON =
             "recovery failed, so writes are disabled to protect the stored state. Fix the cause of the"
                     + " earlier StateRecoveryException, then call Checkpoints.release with the object, and construct it again";
+    private static final String ABANDONED_REASON =
+            "a failed call could not be rolled back, so writes are disabled to protect the stored state. Get or"
+                    + " construct the object again, or restart the application";
 
     private final DurableClass type;
     private final Identity identity;
@@ -63,6 +67,8 @@ public final class ObjectContext {
 
     /** Whether the object has the claim on its identity in the store. Set by {@code Claims}. */
     private volatile boolean holdsIdentity;
+
+    private volatile boolean isReplaceable;
 
     /** Whether the running transaction removes the object when it commits. */
     private volatile boolean removedInUnit;
@@ -271,6 +277,26 @@ public final class ObjectContext {
         moveTo(ObjectState.CLOSED);
         onClose.run();
         journal.close(why);
+    }
+
+    /** Gives up a state that is half rolled back. Needs no lock, and no heap until nothing can be saved any more. */
+    public void abandon() {
+        Residence shared = lock.residence();
+        if (shared != null) {
+            shared.discardState();
+        } else if (isReady() || state == ObjectState.IN_DOUBT) {
+            journal.close(ABANDONED_REASON);
+            if (lock.isHeldByCurrentThread()) {
+                lock.refuse(ABANDONED_REASON);
+            }
+            isReplaceable = isReady();
+            close(ABANDONED_REASON);
+        }
+    }
+
+    /** Returns whether the object was {@linkplain #abandon abandoned}, and a new one may recover its stored state. */
+    public boolean isReplaceable() {
+        return isReplaceable;
     }
 
     /** Closes the object, because its store is closed. Needs no lock. */

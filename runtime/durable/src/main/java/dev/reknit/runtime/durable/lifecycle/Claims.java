@@ -126,7 +126,7 @@ public final class Claims {
         DurableObject holder = current == null || isGone(current) ? null : current.get();
         Object applicationObject = holder == null ? null : holder.context().front(); // Null once it is collected.
         if (holder != null && applicationObject != null) {
-            boolean hasGivenWay = closeIfProvisional(holder, claimant, activation);
+            boolean hasGivenWay = isAbandoned(holder) || closeIfProvisional(holder, claimant, activation);
             if (!hasGivenWay) {
                 if (activation != null && !beingDeleted.containsKey(claimant.identity())) {
                     activation.lostTo(applicationObject); // The runtime reuses the holder instead.
@@ -142,6 +142,13 @@ public final class Claims {
         }
         claimant.context().setHoldsIdentity(true);
         return true;
+    }
+
+    /** Returns whether a failed rollback has closed an object, and it has stopped writing. */
+    private static boolean isAbandoned(DurableObject holder) {
+        return holder.context().isReplaceable()
+                && !holder.lock().isLocked()
+                && !holder.checkpointer().isRequested();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.StateRestoreException;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
@@ -47,6 +48,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     private ChangedParts changed = ChangedParts.nothing();
 
     private volatile boolean spoiled;
+    private volatile boolean isHalfUndone;
 
     ReplicaParts(Object self, Identity identity, StateTypes types) {
         this.self = self;
@@ -65,6 +67,20 @@ final class ReplicaParts implements ObjectTable.Listener {
 
     boolean isSpoiled() {
         return spoiled;
+    }
+
+    @Override
+    public void rollbackFailed() {
+        isHalfUndone = true;
+        spoil();
+    }
+
+    /** Throws if a call has failed and could not be rolled back, so that its effects never become an outcome. */
+    void checkRolledBack() {
+        if (isHalfUndone) {
+            throw new StateRestoreException(
+                    "A failed call on " + identity + " could not be rolled back. Give this member more heap", null);
+        }
     }
 
     /** Notes that a rollback was incomplete. */

@@ -31,6 +31,7 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
         Outcome outcome = replica.ordered()
                 .run(replica.self(), call, millis, arguments -> UndoLog.apart(() -> parts.watch(arguments)));
         if (outcome.failure() != null) {
+            parts.checkRolledBack();
             parts.fingerprints().rolledBack();
         }
         return outcome;

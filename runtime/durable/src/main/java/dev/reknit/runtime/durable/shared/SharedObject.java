@@ -304,6 +304,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         unlock();
     }
 
+    @Override
+    public void discardState() {
+        copy.image().discard();
+    }
+
     /** Releases the locks that {@link #enter} has acquired. */
     void unlock() {
         rows = null;

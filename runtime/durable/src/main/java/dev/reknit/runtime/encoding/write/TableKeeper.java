@@ -144,6 +144,11 @@ public final class TableKeeper extends Keeper {
     }
 
     @Override
+    protected void rollbackFailed() {
+        listener.rollbackFailed();
+    }
+
+    @Override
     public String toString() {
         return listener.toString();
     }
