@@ -5,6 +5,8 @@
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
         <version>${revision}</version>
+        <!-- The default, but Shade fails on Maven 4 without it. -->
+        <relativePath>../pom.xml</relativePath>
     </parent>
 
     <artifactId>reknit-cli</artifactId>
