@@ -55,7 +55,7 @@ public final class Startup {
         if (attached) {
             outcome.collectLines();
         }
-        jvm.addTransformer(transformer, true);
+        MockingOrder.register(transformer, known, jvm);
         boolean before = loaded.leaveUntracked();
         loaded.retransformClassLoaders();
         if (attached) {

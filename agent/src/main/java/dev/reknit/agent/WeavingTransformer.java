@@ -3,6 +3,10 @@ package dev.reknit.agent;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.ClassModelReader;
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
@@ -138,6 +142,10 @@ final class WeavingTransformer implements ClassFileTransformer {
         AppLoader appLoader = appLoaders.of(loader);
         // A loaded class cannot gain members, so its policies are inlined, unless it got the members when it loaded.
         boolean inline = loaded && !appLoader.isWovenAtLoad(name);
+        if (inline && hasWovenMembers(ClassModelReader.whole(classFile))) {
+            modules.connect(module);
+            return null;
+        }
         Weaving weaving =
                 inline ? weaveLoaded(appLoader, classFile) : appLoader.weaver().weave(classFile, appLoader.index());
         outcome.reportProblems(loader, weaving);
@@ -163,6 +171,19 @@ final class WeavingTransformer implements ClassFileTransformer {
         }
         outcome.woven(loader, weaving.report());
         return weaving.classFile();
+    }
+
+    /**
+     * Returns whether a build has added members to a class. The annotation that marks a woven class is invisible, so it
+     * is missing from the class file that the JVM rebuilds for a retransformation.
+     */
+    private static boolean hasWovenMembers(ClassModel type) {
+        for (MethodModel each : type.methods()) {
+            if (each.name().startsWith(Marks.PREFIX)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Unless the agent was attached, the application has not started, so unsupported methods can be made to throw. */
