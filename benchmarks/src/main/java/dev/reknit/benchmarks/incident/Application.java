@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /** One guard in one situation, in virtual time. With the same seed, all guards get the same calls. */
 final class Application {
@@ -60,14 +61,37 @@ final class Application {
         server = new KeyedServer(situation.health(), loop, random.split());
     }
 
+    /** A tuned peer is set for the application with the same knowledge as {@link #asInTheGuide}. */
     static Guards guards(Contender contender) {
-        return (client, situation, level) -> contender.caller(client);
+        return (client, situation, level) -> contender.isTunedPeer() && situation.load() instanceof Handlers
+                ? inAHandler(contender, client, level)
+                : contender.caller(client, Tuning.BATCH);
+    }
+
+    /** Gives a peer the timeouts of the guide's form. The libraries' own time limiters do not run in virtual time. */
+    private static Caller inAHandler(Contender peer, Client client, int level) {
+        long timeoutNanos = timeoutMillis(client, level) * EventLoop.MILLISECOND;
+        Caller guard =
+                peer.caller(new Client(client.name(), client.server(), timeoutNanos, client.loop()), Tuning.HANDLER);
+        return request -> {
+            CompletableFuture<String> call = new CompletableFuture<>();
+            client.loop().schedule(2 * timeoutNanos, () -> call.completeExceptionally(new TimeoutException()));
+            var unused = guard.call(() ->
+                            call.isDone() ? CompletableFuture.failedFuture(new TimeoutException()) : request.send())
+                    .handle((value, failure) ->
+                            failure == null ? call.complete(value) : call.completeExceptionally(failure));
+            return call;
+        };
+    }
+
+    /** The whole call of a service takes at most four fifths of its caller's timeout. */
+    private static long timeoutMillis(Client client, int level) {
+        return (long) (client.timeoutMillis() * Math.pow(0.4, level));
     }
 
     /** Returns {@code @Resilient} in the form that its guide shows for a request handler, a chain or a batch. */
     static Caller asInTheGuide(Client client, Situation situation, int level) {
-        // The whole call of a service takes at most four fifths of its caller's timeout.
-        long timeout = (long) (client.timeoutMillis() * Math.pow(0.4, level));
+        long timeout = timeoutMillis(client, level);
         boolean batch = situation.load() instanceof Batch;
         return Contender.reknit(
                 client,

@@ -30,12 +30,21 @@ enum Contender {
         this.title = title;
     }
 
+    boolean isTunedPeer() {
+        return this == RESILIENCE4J_TUNED || this == FAILSAFE_TUNED || this == NETFLIX_TUNED;
+    }
+
+    /** Returns the guard for one client at 200 calls a second. */
     Endpoint guard(Client client) {
-        Caller caller = caller(client);
+        return guard(client, Incident.Traffic.of(200, 1));
+    }
+
+    Endpoint guard(Client client, Incident.Traffic traffic) {
+        Caller caller = caller(client, Tuning.of(traffic));
         return () -> caller.call(client.server());
     }
 
-    Caller caller(Client client) {
+    Caller caller(Client client, Tuning tuning) {
         return switch (this) {
             case NONE -> client::send;
             case RESILIENT -> reknit(client, policy(Resilient.class).with(Resilient::timeout, client.timeoutMillis()));
@@ -53,9 +62,9 @@ enum Contender {
                                 .with(Bulkhead::waitingTaskQueue, 0)
                                 .with(Bulkhead::adaptive, true)
                                 .with(Bulkhead::adaptToTimeouts, true));
-            case RESILIENCE4J, RESILIENCE4J_TUNED -> Peers.resilience4j(client, this == RESILIENCE4J_TUNED);
-            case FAILSAFE, FAILSAFE_TUNED -> Peers.failsafe(client, this == FAILSAFE_TUNED);
-            case NETFLIX, NETFLIX_TUNED -> Peers.netflix(client, this == NETFLIX_TUNED);
+            case RESILIENCE4J, RESILIENCE4J_TUNED -> Peers.resilience4j(client, isTunedPeer() ? tuning : null);
+            case FAILSAFE, FAILSAFE_TUNED -> Peers.failsafe(client, isTunedPeer() ? tuning : null);
+            case NETFLIX, NETFLIX_TUNED -> Peers.netflix(client, isTunedPeer() ? tuning : null);
         };
     }
 

@@ -33,6 +33,9 @@ public final class IncidentsRun {
             "plot",
             "");
 
+    private static final String BEGIN = "<!-- figures of the plot: written by benchmarks/incidents.sh -->";
+    private static final String END = "<!-- end of figures of the plot -->";
+
     private final Map<String, String> options = new HashMap<>(DEFAULTS);
 
     private IncidentsRun(String[] arguments) {
@@ -46,26 +49,50 @@ public final class IncidentsRun {
 
     /** Takes options of the form {@code name=value}. */
     public static void main(String[] arguments) throws IOException {
-        new IncidentsRun(arguments).run();
+        if (arguments.length == 1 && arguments[0].startsWith("page=")) {
+            new IncidentsRun(new String[0]).update(Path.of(arguments[0].substring("page=".length())));
+        } else {
+            new IncidentsRun(arguments).run();
+        }
+    }
+
+    /** Writes the dot plot beside a page, and its figures into the page. */
+    private void update(Path page) throws IOException {
+        String text = Files.readString(page);
+        int begin = text.indexOf(BEGIN);
+        int end = text.indexOf(END);
+        if (begin < 0 || end < begin) {
+            throw new IOException(page + " has no place for the figures; add the lines " + BEGIN + " and " + END);
+        }
+        Traffic traffic = Traffic.of(200, 1);
+        var rows = measureAll(Incident.standard(traffic), IncidentsRun::contenders);
+        String figures = table("% answered", rows, Incident::name, Outcomes::answered, "%.0f")
+                .replaceAll("@\\w+", "`$0`");
+        Files.writeString(page, text.substring(0, begin) + BEGIN + "\n\n" + figures + text.substring(end));
+        Files.writeString(page.resolveSibling("answered.svg"), DotPlot.of(rows));
+    }
+
+    private static Map<String, Function<Client, Endpoint>> contenders(Traffic traffic) {
+        Map<String, Function<Client, Endpoint>> guards = new LinkedHashMap<>();
+        for (Contender each : Contender.values()) {
+            guards.put(each.title, client -> each.guard(client, traffic));
+        }
+        return guards;
     }
 
     private void run() throws IOException {
-        Map<String, Function<Client, Endpoint>> guards = new LinkedHashMap<>();
-        for (Contender each : Contender.values()) {
-            guards.put(each.title, each::guard);
-        }
         for (String rate : option("rates").split(",", -1)) {
             for (String clients : option("clients").split(",", -1)) {
                 Traffic traffic = Traffic.of(Integer.parseInt(rate), Integer.parseInt(clients));
                 compare(
                         rate + " calls a second, clients: " + clients,
                         Incident.standard(traffic),
-                        guards,
+                        IncidentsRun::contenders,
                         Incident::possible);
             }
         }
         Traffic traffic = Traffic.of(200, 1);
-        compare("A pool of five, 200 calls a second", Pools.incidents(traffic), Pools.guards(traffic), any -> 100);
+        compare("A pool of five, 200 calls a second", Pools.incidents(traffic), Pools::guards, any -> 100);
         if (!Boolean.parseBoolean(option("http"))) {
             compare("Request handlers, 100 calls a second", Situation.handlers());
             compare("Batches", Situation.batches());
@@ -92,44 +119,52 @@ public final class IncidentsRun {
         }
         if (!rows.isEmpty()) {
             System.out.println("## " + title + "\n");
-            print("% of good calls answered", rows, Situation::name, Application.Result::answered, "%.1f");
-            print("requests for 100 calls", rows, Situation::name, Application.Result::load, "%.0f");
-            print("% of unrelated requests served", rows, Situation::name, Application.Result::unrelated, "%.0f");
-            print("seconds", rows, Situation::name, Application.Result::seconds, "%,.0f");
+            System.out.print(
+                    table("% of good calls answered", rows, Situation::name, Application.Result::answered, "%.1f"));
+            System.out.print(table("requests for 100 calls", rows, Situation::name, Application.Result::load, "%.0f"));
+            System.out.print(table(
+                    "% of unrelated requests served", rows, Situation::name, Application.Result::unrelated, "%.0f"));
+            System.out.print(table("seconds", rows, Situation::name, Application.Result::seconds, "%,.0f"));
         }
     }
 
     private void compare(
             String title,
             List<Incident> incidents,
-            Map<String, Function<Client, Endpoint>> guards,
+            Function<Traffic, Map<String, Function<Client, Endpoint>>> guards,
             ToDoubleFunction<Incident> possible)
             throws IOException {
+        var rows = measureAll(incidents, guards);
+        if (rows.isEmpty()) {
+            return;
+        }
+        System.out.println("## " + title + "\n");
+        System.out.print(table(
+                "% answered (possible)",
+                rows,
+                each -> each.name() + " (" + Math.round(possible.applyAsDouble(each)) + ")",
+                Outcomes::answered,
+                "%.0f"));
+        System.out.print(table("99th percentile, ms", rows, Incident::name, Outcomes::p99Millis, "%,.0f"));
+        System.out.print(table("requests for 100 calls", rows, Incident::name, Outcomes::load, "%.0f"));
+        System.out.print(table("seconds to recover", rows, Incident::name, Outcomes::recoverySeconds, "%.1f"));
+        if (!option("plot").isEmpty()) {
+            var first = rows.entrySet().iterator().next();
+            Files.writeString(Path.of(option("plot")), TimePlot.of(first.getKey(), first.getValue()));
+        }
+    }
+
+    private Map<Incident, Map<String, Outcomes>> measureAll(
+            List<Incident> incidents, Function<Traffic, Map<String, Function<Client, Endpoint>>> guards) {
         Map<Incident, Map<String, Outcomes>> rows = new LinkedHashMap<>();
         for (Incident incident : incidents) {
-            guards.forEach((name, guard) -> {
+            guards.apply(incident.traffic()).forEach((name, guard) -> {
                 if (incident.name().matches(option("incidents")) && name.matches(option("guards"))) {
                     rows.computeIfAbsent(incident, any -> new LinkedHashMap<>()).put(name, measure(incident, guard));
                 }
             });
         }
-        if (rows.isEmpty()) {
-            return;
-        }
-        System.out.println("## " + title + "\n");
-        print(
-                "% answered (possible)",
-                rows,
-                each -> each.name() + " (" + Math.round(possible.applyAsDouble(each)) + ")",
-                Outcomes::answered,
-                "%.0f");
-        print("99th percentile, ms", rows, Incident::name, Outcomes::p99Millis, "%,.0f");
-        print("requests for 100 calls", rows, Incident::name, Outcomes::load, "%.0f");
-        print("seconds to recover", rows, Incident::name, Outcomes::recoverySeconds, "%.1f");
-        if (!option("plot").isEmpty()) {
-            var first = rows.entrySet().iterator().next();
-            Files.writeString(Path.of(option("plot")), TimePlot.of(first.getKey(), first.getValue()));
-        }
+        return rows;
     }
 
     private Outcomes measure(Incident incident, Function<Client, Endpoint> guard) {
@@ -139,7 +174,7 @@ public final class IncidentsRun {
                 : Trial.inVirtualTime(incident, guard, seed);
     }
 
-    private static <R, C> void print(
+    private static <R, C> String table(
             String title,
             Map<R, Map<String, C>> rows,
             Function<R, String> label,
@@ -155,11 +190,10 @@ public final class IncidentsRun {
                 body.append("| " + label.apply(incident) + " | " + String.join(" | ", cells) + " |\n");
             }
         });
-        if (!body.isEmpty()) {
-            var columns = rows.values().iterator().next().keySet();
-            System.out.println("| " + title + " | " + String.join(" | ", columns) + " |\n|---|"
-                    + "--:|".repeat(columns.size()) + "\n" + body);
-        }
+        var columns = rows.values().iterator().next().keySet();
+        String header =
+                "| " + title + " | " + String.join(" | ", columns) + " |\n|---|" + "--:|".repeat(columns.size());
+        return body.isEmpty() ? "" : header + "\n" + body + "\n";
     }
 
     private String option(String name) {

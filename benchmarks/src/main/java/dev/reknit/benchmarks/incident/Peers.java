@@ -3,7 +3,6 @@ package dev.reknit.benchmarks.incident;
 import com.netflix.concurrency.limits.Limiter;
 import com.netflix.concurrency.limits.limit.AIMDLimit;
 import com.netflix.concurrency.limits.limiter.SimpleLimiter;
-import dev.failsafe.CircuitBreakerOpenException;
 import dev.failsafe.Failsafe;
 import dev.failsafe.Policy;
 import dev.failsafe.RetryPolicy;
@@ -14,7 +13,6 @@ import dev.reknit.benchmarks.incident.KeyedServer.NoSuchKey;
 import dev.reknit.benchmarks.incident.KeyedServer.TooManyRequests;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
-import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.core.IntervalFunction;
@@ -35,23 +33,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Other libraries, on the clock of the event loop. Their tuned settings copy the retry and the breaker of
- * {@code @Resilient} as far as possible. They also obey {@code Retry-After}, and know the application's exception.
+ * {@code @Resilient} as far as possible. Without a {@link Tuning}, a library has its defaults.
  */
 final class Peers {
-    /** A bulkhead that suits one client at 200 calls a second, also during the overload. */
-    private static final int PERMITS = 40;
-
-    private static final int ATTEMPTS = 5;
-
     private Peers() {}
 
-    static Caller resilience4j(Client client, boolean tuned) {
+    static Caller resilience4j(Client client, @Nullable Tuning tuning) {
         InstantSource time = () -> Instant.EPOCH.plusNanos(client.loop().nanoTime());
         CircuitBreakerConfig.Builder settings = CircuitBreakerConfig.custom().clock(time.withZone(ZoneOffset.UTC));
-        if (tuned) {
+        if (tuning != null) {
             settings.failureRateThreshold(95)
                     .recordException(failure -> !(failure instanceof NoSuchKey))
                     .permittedNumberOfCallsInHalfOpenState(1)
@@ -60,28 +54,29 @@ final class Peers {
         CircuitBreaker breaker = CircuitBreaker.of(client.name(), settings.build());
         Caller attempt = request ->
                 breaker.executeCompletionStage(() -> client.send(request)).toCompletableFuture();
-        if (!tuned) {
+        if (tuning == null) {
             return retrying(RetryConfig.ofDefaults(), attempt, client);
         }
         Bulkhead bulkhead = Bulkhead.of(
                 client.name(),
-                BulkheadConfig.custom().maxConcurrentCalls(PERMITS).build());
+                BulkheadConfig.custom().maxConcurrentCalls(tuning.permits()).build());
         return retrying(
-                tunedRetry(),
+                tunedRetry(tuning),
                 request -> bulkhead.executeCompletionStage(() -> attempt.call(request))
                         .toCompletableFuture(),
                 client);
     }
 
-    private static RetryConfig tunedRetry() {
-        IntervalFunction backoff = IntervalFunction.ofExponentialRandomBackoff(100, 2, 0.5);
+    private static RetryConfig tunedRetry(Tuning tuning) {
+        IntervalFunction backoff = IntervalFunction.ofExponentialBackoff(100, 2, Tuning.MAX_DELAY_MILLIS);
         return RetryConfig.custom()
-                .maxAttempts(ATTEMPTS)
-                .intervalBiFunction((attempt, outcome) -> backoff.apply(attempt)
+                .maxAttempts(tuning.attempts())
+                .intervalBiFunction((attempt, outcome) -> IntervalFunction.ofRandomized(backoff.apply(attempt), 0.5)
+                                .apply(attempt)
                         + (outcome.getLeft() instanceof RetryAfter busy
                                 ? busy.retryAfter().toMillis()
                                 : 0))
-                .ignoreExceptions(CallNotPermittedException.class, NoSuchKey.class)
+                .retryOnException(tuning::retries)
                 .build();
     }
 
@@ -121,25 +116,25 @@ final class Peers {
     }
 
     /** Failsafe's breaker reads the system clock, so the event loop ends its delay. */
-    static Caller failsafe(Client client, boolean tuned) {
-        long delayNanos = (tuned ? 1 : 60) * EventLoop.SECOND;
+    static Caller failsafe(Client client, @Nullable Tuning tuning) {
+        long delayNanos = (tuning != null ? 1 : 60) * EventLoop.SECOND;
         AtomicReference<dev.failsafe.CircuitBreaker<String>> built = new AtomicReference<>();
         var settings = dev.failsafe.CircuitBreaker.<String>builder()
                 .withDelay(Duration.ofDays(1))
                 .onOpen(event -> client.loop().schedule(delayNanos, Objects.requireNonNull(built.get())::halfOpen));
         var retry = RetryPolicy.<String>builder();
-        if (tuned) {
+        if (tuning != null) {
             settings.withFailureThreshold(95, 100)
                     .withSuccessThreshold(1)
                     .handleIf((value, failure) -> failure != null && !(failure instanceof NoSuchKey));
-            retry.withMaxAttempts(ATTEMPTS)
-                    .withBackoff(Duration.ofMillis(100), Duration.ofMinutes(1))
+            retry.withMaxAttempts(tuning.attempts())
+                    .withBackoff(Duration.ofMillis(100), Duration.ofMillis(Tuning.MAX_DELAY_MILLIS))
                     .withJitter(0.5)
                     .withDelayFnOn(
                             context ->
                                     context.<TooManyRequests>getLastException().retryAfter(),
                             TooManyRequests.class)
-                    .abortOn(List.of(CircuitBreakerOpenException.class, NoSuchKey.class));
+                    .abortOn(failure -> !tuning.retries(failure));
         }
         var breaker = settings.build();
         built.set(breaker);
@@ -147,17 +142,17 @@ final class Peers {
             client.loop().schedule(unit.toNanos(delay), new FutureTask<>(task));
             return new DefaultScheduledFuture<>();
         };
-        List<Policy<String>> policies = tuned
-                ? List.of(retry.build(), dev.failsafe.Bulkhead.of(PERMITS), breaker)
+        List<Policy<String>> policies = tuning != null
+                ? List.of(retry.build(), dev.failsafe.Bulkhead.of(tuning.permits()), breaker)
                 : List.of(retry.build(), breaker);
         var executor = Failsafe.with(policies).with(scheduler);
         return request -> executor.getStageAsync(() -> client.send(request));
     }
 
     /** The default is Vegas. The tuned setting is AIMD, inside Resilience4j's retry since the library has none. */
-    static Caller netflix(Client client, boolean tuned) {
+    static Caller netflix(Client client, @Nullable Tuning tuning) {
         SimpleLimiter.Builder settings = SimpleLimiter.newBuilder().nanoClock(client.loop()::nanoTime);
-        if (tuned) {
+        if (tuning != null) {
             settings.limit(AIMDLimit.newBuilder()
                     .minLimit(1)
                     .maxLimit(2_000)
@@ -166,7 +161,7 @@ final class Peers {
         }
         Limiter<String> limiter = settings.build();
         Caller attempt = request -> limited(limiter, () -> client.send(request));
-        return tuned ? retrying(tunedRetry(), attempt, client) : attempt;
+        return tuning != null ? retrying(tunedRetry(tuning), attempt, client) : attempt;
     }
 
     private static CompletableFuture<String> limited(Limiter<String> limiter, Endpoint request) {
