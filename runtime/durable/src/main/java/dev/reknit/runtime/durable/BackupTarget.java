@@ -104,7 +104,12 @@ public final class BackupTarget {
         }
     }
 
-    /** Opens the newest state that was shipped here; null if there is none. For compatibility; use {@link #site}. */
+    /**
+     * Opens the newest state that was shipped here; null if there is none.
+     *
+     * @deprecated Use {@link #site}.
+     */
+    @Deprecated
     public @Nullable Folder readShippedStore() {
         try (Standby site = site()) {
             return site == null ? null : SiteRepositories.readStore(location.text(), loader);

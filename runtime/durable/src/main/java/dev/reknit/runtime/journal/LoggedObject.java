@@ -285,7 +285,12 @@ public final class LoggedObject {
         return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
     }
 
-    /** Returns whether any record of this object is aborted. */
+    /**
+     * Returns whether any record of this object is aborted.
+     *
+     * @deprecated Use {@link #isAborted}.
+     */
+    @Deprecated
     public synchronized boolean hasAborted() {
         return abortPositions != null && !abortPositions.isEmpty();
     }

@@ -186,17 +186,19 @@ public final class MeterSet {
         }
     }
 
-    /** Records the outages of the subject from now on, and returns the record. */
+    /**
+     * Records the outages of the subject from now on, and returns the record.
+     *
+     * @deprecated Use {@link #watchOutagesSince}.
+     */
+    @Deprecated
     public Outages watchOutages(LongSupplier nanoTime) {
         Outages watched = new Outages(this, nanoTime, nanoTime.getAsLong());
         outages = watched;
         return watched;
     }
 
-    /**
-     * Records the outages of a method since a time. The runtime uses this rather than {@link #watchOutages}, because it
-     * creates the record only when {@link #outages} is first called.
-     */
+    /** Records the outages of a method since a time. The record is created when {@link #outages} is first called. */
     public void watchOutagesSince(long nanos, LongSupplier nanoTime) {
         watchedSinceNanos = nanos;
         outageClock = nanoTime;

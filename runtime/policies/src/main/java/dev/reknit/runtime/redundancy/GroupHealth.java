@@ -96,10 +96,6 @@ final class GroupHealth {
         return fieldMetrics;
     }
 
-    Lifeline poolLifeline() {
-        return poolLifeline;
-    }
-
     // ---- Outcomes of calls
 
     void succeeded(Roster roster, MemberRecord record) {

@@ -120,15 +120,20 @@ class LockedTest {
         Store store = FolderStore.open(new SimulatedDisk().open(), FolderStoreSettings.DEFAULTS);
         Stores.of(environment).bind("default", store);
         Store named = Stores.of(environment).named("default");
-        catchThrowable(() -> locked(1).run(() -> {
-            assertThat(named.append(1, buffer -> {}, Durability.SYNC)).isPositive();
+        List<Long> positions = new ArrayList<>();
+        List<Throwable> failures = new ArrayList<>();
+        Throwable outcome = catchThrowable(() -> locked(1).run(() -> {
+            positions.add(named.append(1, buffer -> {}, Durability.SYNC));
             leases.setDown(true);
             catchThrowable(() -> sleep(60));
-            assertThatThrownBy(() -> named.append(1, buffer -> {}, Durability.SYNC))
-                    .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("Nothing was written to")
-                    .hasMessageContaining("lock report could not be renewed in time");
+            failures.add(catchThrowable(() -> named.append(1, buffer -> {}, Durability.SYNC)));
         }));
+        assertThat(outcome).isInstanceOf(LockedException.class);
+        assertThat(positions).containsExactly(2L);
+        assertThat(failures.get(0))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContaining("Nothing was written to")
+                .hasMessageContaining("lock report could not be renewed in time");
         assertThat(named.durable()).as("a token and a record").isEqualTo(2);
     }
 
