@@ -19,6 +19,8 @@
         <unpublished>true</unpublished>
     </properties>
 
+    <!-- These declare an execution of reknit-maven-plugin, because Maven cannot load an extension from the same build.
+         In a project of your own, write <extensions>true</extensions> instead. -->
     <modules>
         <module>mirror-sync</module>
         <module>counter</module>

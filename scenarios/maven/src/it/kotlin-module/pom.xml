@@ -30,21 +30,42 @@
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-maven-plugin</artifactId>
                 <version>@project.version@</version>
-                <executions>
-                    <execution>
-                        <phase>compile</phase>
-                        <goals>
-                            <goal>weave</goal>
-                        </goals>
-                    </execution>
-                    <execution>
-                        <id>late</id> <!-- for Kotlin and other compilers that run after javac -->
-                        <goals>
-                            <goal>weave</goal>
-                        </goals>
-                    </execution>
-                </executions>
+                <extensions>true</extensions>
+                <configuration>
+                    <excludes>
+                        <exclude>Excluded</exclude>
+                    </excludes>
+                </configuration>
             </plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <id>explicit</id>
+            <build>
+                <directory>${project.basedir}/target/explicit</directory>
+                <plugins>
+                    <plugin>
+                        <groupId>dev.reknit</groupId>
+                        <artifactId>reknit-maven-plugin</artifactId>
+                        <extensions>false</extensions>
+                        <executions>
+                            <execution>
+                                <phase>compile</phase>
+                                <goals>
+                                    <goal>weave</goal>
+                                </goals>
+                            </execution>
+                            <execution>
+                                <id>late</id> <!-- for Kotlin and other compilers that run after javac -->
+                                <goals>
+                                    <goal>weave</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -1,0 +1,6 @@
+import dev.reknit.Retry
+
+class Excluded {
+    @Retry
+    fun call() {}
+}
