@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Weaves a retransformed class before Mockito sees it, even if Mockito's agent has started first.
  *
- * <p>A retransformation passes the unwoven bytes through the agents in the order of their start. Mockito needs the woven
- * bytes: it expects the members of the loaded class, and a stub must replace a method together with its policies. It adds
- * its transformer at the first mock, so one that is added to its {@link Instrumentation} now runs before that.
+ * <p>A retransformation passes the unwoven bytes through the agents in the order of their start. Mockito needs the
+ * woven bytes: it expects the members of the loaded class, and a stub must replace a method together with its policies.
+ * It adds its transformer at the first mock, so one that is added to its {@link Instrumentation} now runs before that.
  *
  * <p>Only the retransformations of classes that were woven at load time move there. Loading cannot, because an
  * {@code Instrumentation} does not see the classes that its own transformers load, as Mockito's does by reflection. Nor

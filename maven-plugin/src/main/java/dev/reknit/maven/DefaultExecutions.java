@@ -8,8 +8,8 @@ import org.apache.maven.project.MavenProject;
 import org.codehaus.plexus.util.xml.Xpp3Dom;
 
 /**
- * Binds the goal {@code weave} in each project that declares the plugin with {@code <extensions>true</extensions>}, unless
- * the project binds that goal itself. Maven finds this class in {@code META-INF/plexus/components.xml}.
+ * Binds the goal {@code weave} in each project that declares the plugin with {@code <extensions>true</extensions>},
+ * unless the project binds that goal itself. Maven finds this class in {@code META-INF/plexus/components.xml}.
  */
 public final class DefaultExecutions extends AbstractMavenLifecycleParticipant {
     private static final String GOAL = "weave";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The structural tests of a release do not run, but its properties, commands, defaults and limits are still checked. */
+/** A release's structural tests do not run, but its properties, commands, defaults and limits are still checked. */
 class StructuralTestsTest {
     private static final Path ROOT = Path.of("..");
 
