@@ -159,7 +159,7 @@ public record Types(ClassIndex index) {
     }
 
     /** Whether one object may be an instance of both classes. Not valid for interfaces. */
-    boolean overlap(String one, String other) {
+    public boolean overlap(String one, String other) {
         return mayBe(one, other) || mayBe(other, one);
     }
 

@@ -15,6 +15,7 @@ final class Verdict {
     /** The warnings that never fail a build, not even a strict one, because earlier releases accepted such code. */
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
             WeaveCode.FAILED_RESULT_COMMITTED,
+            WeaveCode.RETRY_WITHOUT_ROLLBACK,
             WeaveCode.WRITE_NOT_COVERED,
             WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,

@@ -19,13 +19,15 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 
 /**
  * Warns of the methods for which a state annotation cannot ensure that a call which returns has applied its changes
  * once, and that a call which fails has applied none. An instance checks one state annotation of one method, for
- * deferred work, for results that count as failed, and for writes by the fallback or by the alternates of
- * {@code @Redundant}. The state annotations are {@code @Checkpointed}, {@code @Journaled} and {@code @Atomic}.
+ * deferred work, for results that count as failed, for retries without a rollback, and for writes by the fallback or by
+ * the alternates of {@code @Redundant}. The state annotations are {@code @Checkpointed}, {@code @Journaled} and
+ * {@code @Atomic}.
  */
 final class StateGaps {
     private static final String ROLL_BACK_FAILED_RESULT = "rollBackFailedResult";
@@ -63,6 +65,7 @@ final class StateGaps {
     private List<Problem> find() {
         checkDeferredWork();
         checkFailedResult();
+        checkSkippedFailures();
         boolean isJournaledOrAtomic = methodPlan.isJournaled() || methodPlan.isAtomic();
         if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED && isJournaledOrAtomic) {
             return problems.all(); // The other annotation reports the fallback and the alternates.
@@ -103,6 +106,34 @@ final class StateGaps {
         }
         return statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
                 || !statePolicy.values().flag("readOnly");
+    }
+
+    /** Warns of the exceptions in {@code skipOn} that are retried, so that the changes of the attempts add up. */
+    private void checkSkippedFailures() {
+        Applied retry = methodPlan.applied(PolicyAnnotation.RETRY);
+        if (retry == null || statePolicy.guard() != PolicyAnnotation.CHECKPOINTED) {
+            return;
+        }
+        for (Type each : statePolicy.values().types("skipOn")) {
+            if (isRetried(each.getInternalName(), retry.values()) && changesState()) {
+                problems.warning(
+                        WeaveCode.RETRY_WITHOUT_ROLLBACK,
+                        subject,
+                        "keeps the changes of an attempt that throws " + each.getClassName()
+                                + ", which is in skipOn, and a retry applies them again; list it in the retry's abortOn"
+                                + " or answers, unless the method continues from its progress");
+            }
+        }
+    }
+
+    private boolean isRetried(String failure, AnnotationValues retry) {
+        Types types = subject.types();
+        return (retry.number("maxRetries") != 0 || retry.flag("awaitRecovery"))
+                && !subject.declares("Ldev/reknit/Idempotent;", "value", false)
+                && !failure.equals("java/lang/InterruptedException")
+                && retry.types("retryOn").stream().anyMatch(each -> types.overlap(failure, each.getInternalName()))
+                && Stream.concat(retry.types("abortOn").stream(), retry.types("answers").stream())
+                        .noneMatch(each -> types.is(failure, each.getInternalName()));
     }
 
     /** Warns if {@code rollBackFailedResult} is missing where it matters, or is set where it has no effect. */

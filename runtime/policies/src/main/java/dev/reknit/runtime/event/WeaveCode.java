@@ -25,6 +25,7 @@ public enum WeaveCode implements Condition {
     WRITE_NOT_JOURNALED("method changes durable state without @Journaled"),
     WRITE_NOT_COVERED("fallback or alternate changes state outside the state annotation"),
     FAILED_RESULT_COMMITTED("fallback replaces a failed result whose changes are committed"),
+    RETRY_WITHOUT_ROLLBACK("exception is retried although its changes are not rolled back"),
     WRITE_INHERITED("inherited method changes state undetected"),
     WRITE_BY_REFLECTION("durable class writes fields by reflection"),
     STATE_MAY_HOLD_LAMBDA("state may hold a lambda, which cannot be saved"),
