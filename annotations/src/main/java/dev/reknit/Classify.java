@@ -57,7 +57,8 @@ public @interface Classify {
 
     /**
      * The longest delay that a classifier may request, for example from a {@code Retry-After} header, in
-     * {@link #maxRetryAfterUnit()}; 0 or more. If a longer delay is requested, the call is not retried.
+     * {@link #maxRetryAfterUnit()}; 0 or more. If a longer delay is requested, the call is not retried. With
+     * {@link Retry#awaitRecovery()}, {@link Retry#callTimeout()} replaces the default.
      */
     @InUnit("maxRetryAfterUnit")
     long maxRetryAfter() default 60_000;

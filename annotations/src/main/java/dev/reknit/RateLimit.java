@@ -61,7 +61,8 @@ public @interface RateLimit {
      * The longest wait for a permit, in {@link #maxWaitUnit()}; 0 or more, 0 for no waiting. Calls are served in the
      * order of arrival. A call that cannot get a permit within this time, or before its caller's deadline, is rejected
      * without waiting. A method that returns a stage waits without blocking a thread. If a waiting thread is
-     * interrupted, the call is rejected and the interrupt flag stays set.
+     * interrupted, the call is rejected and the interrupt flag stays set. A {@link Retry#callTimeout()} also limits
+     * the wait.
      */
     @InUnit("maxWaitUnit")
     long maxWait() default 0;

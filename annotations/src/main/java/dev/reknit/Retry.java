@@ -64,6 +64,7 @@ public @interface Retry {
      *
      * <p>The default of three minutes is measured from the failure of the first attempt, since reading the clock
      * earlier would slow down every successful call. Any other value is measured from the start of the first attempt.
+     * Unlike other values, the default does not end retries that have no wait.
      *
      * <p>Code within the call reads the time left with {@code dev.reknit.runtime.Deadline.remaining()}. The deadline of
      * an enclosing call limits retries in the same way.
@@ -172,6 +173,9 @@ public @interface Retry {
      * against {@link #maxRetries()} only if the callee has answered another call since the previous attempt. A
      * rejection or a request to retry later never counts, and {@link CircuitBreakerOpenException} is retried even if
      * {@link #abortOn()} lists it.
+     *
+     * <p>If a call within a non-idempotent method is rejected, the method is retried only if that call is itself
+     * {@code @Idempotent(false)}.
      */
     boolean awaitRecovery() default false;
 

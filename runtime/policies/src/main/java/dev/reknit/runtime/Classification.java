@@ -81,6 +81,9 @@ public final class Classification {
     private final boolean closesDiscarded;
     private final boolean inspectsResults;
     private final Duration maxRetryAfter;
+
+    /** Whether {@link #maxRetryAfter} limits retries, and not only the pause of a rate limit. */
+    private final boolean limitsRetryAfter;
     /** The method, for messages; null in {@link #DEFAULT}. */
     private final @Nullable Site site;
 
@@ -107,6 +110,7 @@ public final class Classification {
         closesDiscarded = true;
         inspectsResults = false;
         maxRetryAfter = Duration.ofMinutes(1); // the default of maxRetryAfter
+        limitsRetryAfter = true;
         readsHttp = false;
         connectsOnce = false;
         effect = Effect.NONE;
@@ -115,7 +119,11 @@ public final class Classification {
     }
 
     private Classification(
-            Guarded method, Classify classify, @Nullable Idempotent declared, @Nullable Retry retryWithAnswers) {
+            Guarded method,
+            Classify classify,
+            @Nullable Idempotent declared,
+            @Nullable Retry retryWithAnswers,
+            boolean limitsRetryAfter) {
         site = method.site();
         if (classify.maxRetryAfter() < 0) {
             throw new IllegalArgumentException(
@@ -131,6 +139,7 @@ public final class Classification {
         matchesCauses = classify.causes();
         closesDiscarded = classify.closeDiscarded();
         maxRetryAfter = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
+        this.limitsRetryAfter = limitsRetryAfter;
         idempotent = declared == null ? null : declared.value();
         readsHttp = Arrays.stream(classifiers).anyMatch(ReadsHttp.class::isInstance);
         connectsOnce = classify.connectsOnce();
@@ -148,7 +157,7 @@ public final class Classification {
      * @throws IllegalArgumentException if a classifier cannot be created, or a predicate does not exist
      */
     public static Classification of(Guarded method, @Nullable Classify classify, @Nullable Idempotent idempotent) {
-        return of(method, classify, idempotent, null);
+        return of(method, classify, idempotent, /* retryWithAnswers= */ null, /* limitsRetryAfter= */ true);
     }
 
     /** Resolves the settings of a method, given its retry if that lists {@link Retry#answers}. */
@@ -156,7 +165,8 @@ public final class Classification {
             Guarded method,
             @Nullable Classify classify,
             @Nullable Idempotent idempotent,
-            @Nullable Retry retryWithAnswers) {
+            @Nullable Retry retryWithAnswers,
+            boolean limitsRetryAfter) {
         if (classify == null && idempotent == null && retryWithAnswers == null) {
             return DEFAULT;
         }
@@ -164,7 +174,8 @@ public final class Classification {
                 method,
                 classify != null ? classify : SyntheticAnnotation.of(Classify.class, Map.of()),
                 idempotent,
-                retryWithAnswers);
+                retryWithAnswers,
+                limitsRetryAfter);
     }
 
     /** Returns the container's instance of a classifier, or else a new one. */
@@ -327,7 +338,7 @@ public final class Classification {
     }
 
     /** Returns whether the verdict for the outermost recognized cause is that the call was not executed. */
-    private boolean isRecognizedAsNotExecuted(@Nullable Object self, Throwable failure) {
+    boolean isRecognizedAsNotExecuted(@Nullable Object self, Throwable failure) {
         for (Throwable each : Causes.of(failure)) {
             Verdict verdict = recognize(self, each, /* thrown= */ true);
             if (verdict != null) {
@@ -467,7 +478,7 @@ public final class Classification {
      * Returns whether a classifier asks for a longer delay than {@link #maxRetryAfter}; in a pool, for every member.
      */
     public boolean asksForTooLong(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
-        if (classifiers.length == 0) {
+        if (classifiers.length == 0 || !limitsRetryAfter) {
             return false;
         }
         if (failure == null) {

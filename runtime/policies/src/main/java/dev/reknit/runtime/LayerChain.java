@@ -1,13 +1,13 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.internal.AdmittedAttempt;
+import dev.reknit.runtime.internal.CallTimeLimit;
 import dev.reknit.runtime.internal.ContainerTransactions;
 import dev.reknit.runtime.internal.UnguardedFailure;
 import dev.reknit.runtime.metrics.Counter;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -383,16 +383,22 @@ final class LayerChain {
         return earliest;
     }
 
-    /**
-     * Returns the time that is left of the retry's {@code callTimeout}, which must be set. The retry's layer supplies
-     * it as a {@link LongSupplier}, because this package must not depend on that of the retry.
-     */
+    /** Returns the time that is left of the retry's {@code callTimeout}, which must be set. */
     long callNanosLeft() {
+        return ((CallTimeLimit) layers[retryIndex()]).callNanosLeft();
+    }
+
+    /** Returns whether the retry, which must exist, encloses the layer that is being asked for admission. */
+    boolean isWithinRetry() {
+        return current > retryIndex();
+    }
+
+    private int retryIndex() {
         int retry = 0;
         while (!plan.isRetry(retry)) {
             retry++;
         }
-        return ((LongSupplier) layers[retry]).getAsLong();
+        return retry;
     }
 
     /** Wraps an attempt in the {@link Layer#within} of all layers, and records that all have admitted it. */

@@ -2,10 +2,13 @@ package dev.reknit.runtime;
 
 import dev.reknit.BreakerScope;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.RateLimitException;
 import dev.reknit.Retry;
+import dev.reknit.Timeout;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.annotation.Annotation;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -25,14 +28,42 @@ final class LinkedOptions {
     static Map<String, Object> of(
             String policy, Map<String, Object> options, Retry retry, Map<String, Annotation> effective) {
         Map<String, Object> linked = new HashMap<>(options);
+        FailureMatcher lists = new FailureMatcher(retry.retryOn(), retry.abortOn());
+        if (policy.equals("Timeout")) {
+            linked.put(RetryLinks.RETRY_LISTS, lists);
+        }
         if (policy.equals("Retry")) {
             linked.put(RetryLinks.CALLEE_HASH, new CalleeHash(effective));
         } else if (policy.equals("Timeout") && retry.callTimeout() > 0) {
             linked.put(RetryLinks.CALL_NANOS, Nanos.of(retry.callTimeout(), retry.callTimeoutUnit()));
             linked.put(RetryLinks.CALL_NANOS_LEFT, (ToLongFunction<Run>)
                     run -> run.layers().callNanosLeft());
+        } else if (policy.equals("RateLimit") && retry.callTimeout() > 0) {
+            boolean retriesRejection = (retry.maxRetries() != 0 || retry.awaitRecovery())
+                    && lists.matches(new RateLimitException("", Duration.ZERO));
+            linked.put(
+                    RetryLinks.PERMIT_WAIT_NANOS, (ToLongFunction<Run>) run -> permitWaitNanos(run, retriesRejection));
         }
         return linked;
+    }
+
+    /**
+     * Returns how long a call with a {@code callTimeout} may wait for a permit. In an overload, every call waits that
+     * long, so time is reserved for the attempt: its timeout, but at most half of what is left. A call that the reserve
+     * rejects can still get the permit by its retry. Without such a retry, the reserve would fail calls that succeed.
+     */
+    private static long permitWaitNanos(Run run, boolean retriesRejection) {
+        if (!run.layers().isWithinRetry()) {
+            return Long.MAX_VALUE;
+        }
+        long left = run.layers().callNanosLeft();
+        if (retriesRejection
+                && run.plan().awaitsPermits()
+                && run.plan().annotation("Timeout") instanceof Timeout timeout) {
+            long attemptNanos = timeout.value() == 0 ? left : Nanos.of(timeout.value(), timeout.unit());
+            return left - Math.min(attemptNanos, left / 2);
+        }
+        return left;
     }
 
     /** Tells callees apart as the breaker does. A hash, unlike the key, keeps no object of the application alive. */

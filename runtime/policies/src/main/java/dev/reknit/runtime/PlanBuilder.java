@@ -228,7 +228,8 @@ final class PlanBuilder {
             options = new HashMap<>(options);
             options.put(ResilientParts.MARKER, true);
         }
-        if (effective.get("Retry") instanceof Retry retry && (retry.callTimeout() > 0 || retry.pauseWhenFutile())) {
+        if (effective.get("Retry") instanceof Retry retry
+                && (retry.callTimeout() > 0 || retry.pauseWhenFutile() || retry.abortOn().length > 0)) {
             options = LinkedOptions.of(policy.getSimpleName(), options, retry, effective);
         }
         return options;
@@ -269,7 +270,7 @@ final class PlanBuilder {
         }
         Classify classify = qualifier(Classify.class);
         Classification classification =
-                Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers);
+                Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers, limitsRetryAfter());
         if (classify != null) {
             effective.put("Classify", classify);
         }
@@ -281,6 +282,16 @@ final class PlanBuilder {
                     + " configuration classifies; put @Classify on the method");
         }
         return classification;
+    }
+
+    /** Returns whether {@code maxRetryAfter} limits retries. With {@code awaitRecovery}, its default does not. */
+    private boolean limitsRetryAfter() {
+        if (!(effective.get("Retry") instanceof Retry retry && retry.awaitRecovery())) {
+            return true;
+        }
+        Classify written = method.annotation(Classify.class);
+        return (written != null && new Explicit(method, written).get().contains("maxRetryAfter"))
+                || (settings != null && settings.hasSet("Classify", "maxRetryAfter"));
     }
 
     /** Returns false only if neither the code nor a setting names an annotation. */

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.Retry;
 import dev.reknit.TimeoutException;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.Idempotency;
@@ -238,6 +239,11 @@ final class Repeats {
 
     /** Checks the claim that the call was not executed; returns null if it holds, or the call is idempotent anyway. */
     private @Nullable Objection objectionToNotExecuted(@Nullable Object callee, @Nullable Object outcome) {
+        if (outcome instanceof Throwable failure && awaitsRecovery() && mayHaveRunBeforeRejection(failure, callee)) {
+            return new Objection(
+                    "a call within it was rejected, possibly after its own request",
+                    "move that call out of the method, or declare that call @Idempotent(false) if it is the only request");
+        }
         if (mayHaveBeenRedirected(outcome, callee)) {
             return new Objection(
                     "the status may be that of a redirect's target, after the request was executed",
@@ -249,6 +255,18 @@ final class Repeats {
                     "turn off the client's redirects and retries, and set Classify.connectsOnce");
         }
         return null;
+    }
+
+    private boolean awaitsRecovery() {
+        return run.plan().annotation("Retry") instanceof Retry retry && retry.awaitRecovery();
+    }
+
+    /** Returns whether an {@linkplain NestedRejections inconclusive rejection} has ended a non-idempotent body. */
+    private boolean mayHaveRunBeforeRejection(Throwable failure, @Nullable Object callee) {
+        return !run.wasNotStarted()
+                && NestedRejections.isInconclusive(failure)
+                && !classification.isRecognizedAsNotExecuted(run.self(), failure)
+                && idempotency(callee, failure) != Idempotency.IDEMPOTENT;
     }
 
     private boolean mayHaveBeenRedirected(@Nullable Object outcome, @Nullable Object callee) {
@@ -273,6 +291,9 @@ final class Repeats {
             return null;
         }
         String executed = marks.executedInnerCall();
+        if (executed == null && outcome instanceof Throwable failure && awaitsRecovery()) {
+            executed = NestedRejections.endedMethod(failure);
+        }
         String inner = executed != null ? executed : searchForUnmarkedCall(condition, outcome);
         return inner.isEmpty()
                 ? null
@@ -351,6 +372,9 @@ final class Repeats {
                 : run.verdict().repeat();
         if (ownObjection(condition, latestCallee, failure != null ? failure : run.value()) == null) {
             marks.unmarkEnclosing();
+            if (failure != null && FailureMatcher.isCausedByPolicy(failure)) {
+                recordRejection(failure);
+            }
             return;
         }
         // The call is unsafe, so mark the enclosing calls unless it has done so. It is too late to refuse the call.
@@ -358,6 +382,15 @@ final class Repeats {
         if (failure != null) {
             // Marks do not reach an enclosing call across a thread of the application, but the exception may.
             DoubtfulFailures.add(failure, classification.recognizes(run.self(), failure), marks);
+        }
+    }
+
+    /** Records what a rejection shows about this call, for the enclosing calls that await a recovery. */
+    private void recordRejection(Throwable failure) {
+        if (run.wasNotStarted() && classification.isDeclaredNonIdempotent()) {
+            NestedRejections.addConclusive(failure);
+        } else if (!run.method().isPooled() && mayHaveRunBeforeRejection(failure, /* callee= */ null)) {
+            NestedRejections.addEndedMethod(failure, nameOf(run.method()));
         }
     }
 }

@@ -611,6 +611,10 @@ public final class Run {
         return way.plan().classification();
     }
 
+    Plan plan() {
+        return way.plan();
+    }
+
     AttemptRunner attempts() {
         return attempts;
     }

@@ -93,7 +93,7 @@ class ColdStartTest {
             event.Events event.ExtensionEvent event.Fields event.JfrListener event.Kind event.LogBudget
             event.LogFormat event.LogbackLayouts event.OccurrenceListener event.Severity event.Slf4jListener
             event.Slf4jListener$1 event.Slf4jListener$2 event.Slf4jListener$3 event.StructuredLine
-            internal.AdmittedAttempt internal.AdmittedAttempt$Source internal.UnfinishedWork
+            internal.AdmittedAttempt internal.AdmittedAttempt$Source internal.CallTimeLimit internal.UnfinishedWork
             internal.ContainerTransactions internal.Host internal.LoggedFailure internal.UnguardedFailure
             repeat.AttemptMark$Binding repeat.CallMarks repeat.DoubtfulFailures repeat.MarkStack repeat.MarkStack$1
             retry.RetryDeadline retry.RetryLayer time.Frame time.Frame$Padded time.FrameTable

@@ -447,6 +447,12 @@ public final class Overrides {
         return !used.isEmpty();
     }
 
+    /** Returns whether an override or a default has set an attribute so far. */
+    @Internal
+    public boolean hasSet(String policy, String attribute) {
+        return origins.containsKey(policy + '/' + attribute);
+    }
+
     List<Setting> used() {
         return used;
     }
@@ -611,8 +617,7 @@ public final class Overrides {
 
         @Override
         public boolean test(String attribute) {
-            return origins.containsKey(policy + '/' + attribute)
-                    || explicit.get().contains(attribute);
+            return hasSet(policy, attribute) || explicit.get().contains(attribute);
         }
     }
 

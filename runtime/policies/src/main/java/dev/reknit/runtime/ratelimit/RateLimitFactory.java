@@ -5,6 +5,7 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
+import java.util.Map;
 
 /** Creates rate limit policies. */
 public final class RateLimitFactory implements PolicyFactory<RateLimit> {
@@ -23,6 +24,11 @@ public final class RateLimitFactory implements PolicyFactory<RateLimit> {
 
     @Override
     public Policy create(RateLimit annotation, PlanContext context) {
-        return new RateLimitPolicy(annotation, context);
+        return create(annotation, context, Map.of());
+    }
+
+    @Override
+    public Policy create(RateLimit annotation, PlanContext context, Map<String, Object> options) {
+        return new RateLimitPolicy(annotation, context, options);
     }
 }

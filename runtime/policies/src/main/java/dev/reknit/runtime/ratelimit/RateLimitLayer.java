@@ -35,7 +35,7 @@ final class RateLimitLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() throws ExecutionException {
-        long waitLimit = policy.waitLimitNanos();
+        long waitLimit = policy.waitLimitNanos(run);
         if (run.method().asynchronous()) {
             return staged(waitLimit);
         }

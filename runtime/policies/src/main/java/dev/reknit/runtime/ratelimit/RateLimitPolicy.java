@@ -18,15 +18,18 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RateLimitMeters;
 import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.time.Nanos;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,11 +65,16 @@ final class RateLimitPolicy implements Policy {
     private final RateLimitMeters meters;
     private final LatestRejection latestRejection;
 
-    RateLimitPolicy(RateLimit limit, PlanContext context) {
+    /** Returns the longest wait that a call's {@code callTimeout} allows; null if there is none. */
+    private final @Nullable ToLongFunction<Run> callWaitNanos;
+
+    @SuppressWarnings("unchecked") // The names of the options determine their types.
+    RateLimitPolicy(RateLimit limit, PlanContext context, Map<String, Object> options) {
         this.limit = limit;
         settings = RateLimitSettings.of(limit);
         scope = new CallScope(name(), limit.scope(), limit.name(), context);
         maxWaitNanos = Math.min(RateLimitNumbers.LONGEST_NANOS, Nanos.of(limit.maxWait(), limit.maxWaitUnit()));
+        callWaitNanos = (ToLongFunction<Run>) options.get(RetryLinks.PERMIT_WAIT_NANOS);
         maxKeys = limit.maxKeys();
         shared = limit.shared();
         weight = Weight.of(limit, context.method());
@@ -142,8 +150,9 @@ final class RateLimitPolicy implements Policy {
     }
 
     /** Returns how long the current call may wait. */
-    long waitLimitNanos() {
-        return maxWaitNanos == 0 ? 0 : Math.min(maxWaitNanos, Deadline.remainingNanos(environment));
+    long waitLimitNanos(Run run) {
+        long nanos = maxWaitNanos == 0 ? 0 : Math.min(maxWaitNanos, Deadline.remainingNanos(environment));
+        return nanos == 0 || callWaitNanos == null ? nanos : Math.min(nanos, callWaitNanos.applyAsLong(run));
     }
 
     /** Requests a local permit; see {@link PermitQueue#add}. */

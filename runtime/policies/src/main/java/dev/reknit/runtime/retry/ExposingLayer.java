@@ -6,9 +6,9 @@ import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.internal.AttemptStack;
+import dev.reknit.runtime.internal.CallTimeLimit;
 import dev.reknit.runtime.internal.DurableAttempts;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * thread's stack until the call ends, because the woven method runs the body. An asynchronous call is on the stack only
  * while the body runs.
  */
-final class ExposingLayer implements Layer, LongSupplier {
+final class ExposingLayer implements Layer, CallTimeLimit {
     private final RetryLayer retries;
     private final Run run;
     private AttemptStack.Entry attempt = AttemptStack.FIRST;
@@ -57,8 +57,8 @@ final class ExposingLayer implements Layer, LongSupplier {
     }
 
     @Override
-    public long getAsLong() {
-        return retries.getAsLong();
+    public long callNanosLeft() {
+        return retries.callNanosLeft();
     }
 
     @Override

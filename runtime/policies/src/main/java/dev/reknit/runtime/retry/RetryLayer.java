@@ -11,13 +11,13 @@ import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.event.Event.AttemptFailed;
 import dev.reknit.runtime.event.Event.CallRecovered;
 import dev.reknit.runtime.event.Event.GaveUp;
+import dev.reknit.runtime.internal.CallTimeLimit;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.LateRejections;
 import dev.reknit.runtime.metrics.RetryMeters.End;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  * {@code PASS} to end the call with the current outcome.
  *
  * <p>Two settings limit the time. No retry begins after {@code maxDuration}, and {@code callTimeout} also ends a
- * running attempt. {@code maxDurationNanos()} is the shorter of the two. As a {@link LongSupplier}, this layer supplies
- * what is left of {@code callTimeout}, to which a timeout limits each attempt.
+ * running attempt. {@code maxDurationNanos()} is the shorter of the two.
  */
-final class RetryLayer implements Layer, LongSupplier {
+final class RetryLayer implements Layer, CallTimeLimit {
     private static final String STOPPED = "application is closing";
 
     private final RetryPolicy policy;
@@ -36,6 +35,9 @@ final class RetryLayer implements Layer, LongSupplier {
 
     /** Measures {@code maxDurationNanos()} from the call's start if the policy times calls, or else from first use. */
     private final RetryDeadline limit;
+
+    /** The end of a {@code callTimeout} that is longer than {@link #limit}; null until it is needed. */
+    private @Nullable Deadline callDeadline;
 
     private int attempts;
 
@@ -86,12 +88,17 @@ final class RetryLayer implements Layer, LongSupplier {
         return limit.deadline();
     }
 
-    /** Returns the nanoseconds that are left of {@code callTimeout}, which must be set. */
     @Override
-    public long getAsLong() {
+    public long callNanosLeft() {
         // Both limits start together, so callTimeout ends later than the shorter limit by their difference.
-        return limit.startAndGetLeftNanos()
-                + (policy.callNanos() - policy.settings().maxDurationNanos());
+        long beyondLimit = policy.callNanos() - policy.settings().maxDurationNanos();
+        if (beyondLimit == 0) {
+            return limit.startAndGetLeftNanos();
+        }
+        if (callDeadline == null) {
+            callDeadline = Deadline.in(run.environment(), limit.startAndGetLeftNanos() + beyondLimit);
+        }
+        return callDeadline.leftNanos();
     }
 
     @Override
@@ -232,8 +239,10 @@ final class RetryLayer implements Layer, LongSupplier {
         }
         long enclosingNanos = Deadline.remainingNanos(run.environment());
         long ownNanos = limit.startAndGetLeftNanos();
+        // The default maxDuration does not end retries without a wait, by which a listener reconnects indefinitely.
+        boolean hasExpired = ownNanos == 0 && policy.replacesDefaultLimit();
         // A retry may begin exactly at maxDuration, but at callTimeout it would have no time to run.
-        if (wait > ownNanos || (limitIsCallTimeout && wait == ownNanos)) {
+        if (hasExpired || wait > ownNanos || (limitIsCallTimeout && wait == ownNanos)) {
             return exceeded;
         }
         // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads

@@ -40,11 +40,16 @@ public record RetryNumbers(
 
     /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
-        return violations(/* step= */ false);
+        return violations(/* ignoresDefaultLimit= */ false);
     }
 
-    /** Returns the invalid values. The default {@code maxDuration} does not apply to a step of a workflow. */
-    public List<Violation> violations(boolean step) {
+    /**
+     * Returns the invalid values.
+     *
+     * @param ignoresDefaultLimit true for a step of a workflow, and with a {@code callTimeout}, where the default
+     *     {@code maxDuration} does not apply
+     */
+    public List<Violation> violations(boolean ignoresDefaultLimit) {
         List<Violation> found = new ArrayList<>();
         require(maxRetries >= -1, "maxRetries", maxRetries, "-1 (no limit), 0 or more", found);
         require(delay >= 0, "delay", delay, "0 or more", found);
@@ -60,7 +65,8 @@ public record RetryNumbers(
         require(
                 maxDuration <= 0
                         || durationExceedsDelay()
-                        || (step && Nanos.of(maxDuration, durationUnit) == RetryPolicy.DEFAULT_MAX_DURATION_NANOS),
+                        || (ignoresDefaultLimit
+                                && Nanos.of(maxDuration, durationUnit) == RetryPolicy.DEFAULT_MAX_DURATION_NANOS),
                 "maxDuration",
                 maxDuration + " " + durationUnit.name(),
                 "0 (no limit) or more than delay, which is " + delay + " " + delayUnit.name(),

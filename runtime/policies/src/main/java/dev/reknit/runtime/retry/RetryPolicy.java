@@ -173,8 +173,12 @@ final class RetryPolicy implements Policy {
      * failure, because reading the clock costs 25 ns, twenty times as much as the rest of a call.
      */
     boolean timesCalls() {
-        return settings.maxDurationNanos() != 0
-                && (intercepted || callNanos > 0 || settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS);
+        return settings.maxDurationNanos() != 0 && (intercepted || replacesDefaultLimit());
+    }
+
+    /** Returns whether there is a {@code callTimeout}, or {@code maxDuration} differs from its default. */
+    boolean replacesDefaultLimit() {
+        return callNanos > 0 || settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS;
     }
 
     long callNanos() {

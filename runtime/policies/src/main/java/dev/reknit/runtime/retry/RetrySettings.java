@@ -38,7 +38,7 @@ record RetrySettings(
 
     /** Validates an annotation. A step of a workflow may wait longer than the default {@code maxDuration}. */
     static RetrySettings of(Retry retry, boolean step) {
-        Violation.refuseAny(RetryNumbers.of(retry).violations(step), "Retry", "");
+        Violation.refuseAny(RetryNumbers.of(retry).violations(step || retry.callTimeout() > 0), "Retry", "");
         Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");
         Violation.refuseAny(
                 RetryNumbers.callTimeoutViolations(retry.callTimeout(), retry.awaitRecovery()), "Retry", "");

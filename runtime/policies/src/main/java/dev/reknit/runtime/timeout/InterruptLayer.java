@@ -54,7 +54,9 @@ final class InterruptLayer implements Layer {
      */
     private boolean outcomeCounts() {
         Throwable failure = run.failure();
-        return failure == null ? policy.keepsLateResult(run) : FailureMatcher.hasCause(failure, this::mayCommitTwice);
+        return failure == null
+                ? policy.keepsLateResult(run)
+                : FailureMatcher.hasCause(failure, this::mayCommitTwice) || policy.keepsLateFailure(run, failure);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
@@ -17,6 +18,7 @@ import dev.reknit.runtime.event.Event.PolicyWithoutEffect;
 import dev.reknit.runtime.event.Event.TimedOut;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
@@ -56,6 +58,9 @@ final class TimeoutPolicy implements Policy {
      */
     private final @Nullable GuardedMethod methodForLateResults;
 
+    /** The exception lists of the method's retry; may be null if it has no {@code abortOn}. */
+    private final @Nullable FailureMatcher retryLists;
+
     private final Watch watch;
     /** Runs blocking attempts off the caller's thread; null in the mode {@code INTERRUPT}. */
     private final @Nullable AttemptThreads threads;
@@ -89,6 +94,7 @@ final class TimeoutPolicy implements Policy {
                         && !Boolean.TRUE.equals(options.get(PolicyOptions.DISCARD_LATE_RESULT))
                 ? woven
                 : null;
+        retryLists = (FailureMatcher) options.get(RetryLinks.RETRY_LISTS);
         watch = context.environment().watch();
         threads = mode == TimeoutMode.INTERRUPT ? null : AttemptThreads.of(context, timeout.executor());
         meters = new TimeoutMeters(context.meters());
@@ -106,6 +112,7 @@ final class TimeoutPolicy implements Policy {
         asynchronous = full.asynchronous;
         alwaysKeepsLateResult = full.alwaysKeepsLateResult;
         methodForLateResults = full.methodForLateResults;
+        retryLists = full.retryLists;
         watch = full.watch;
         threads = full.threads;
         meters = full.meters;
@@ -214,6 +221,19 @@ final class TimeoutPolicy implements Policy {
             context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(methodForLateResults.site()));
         }
         return true;
+    }
+
+    /**
+     * Returns whether an exception that an attempt throws after its deadline reaches the caller. It does if its changes
+     * stay and it is an answer or in {@code abortOn}, because the retry of a timeout would apply them again.
+     */
+    boolean keepsLateFailure(Run run, Throwable failure) {
+        return methodForLateResults != null
+                && !run.wasNotStarted()
+                && !Interrupts.isReportedBy(failure)
+                && KeptChanges.areOf(methodForLateResults.method(), run.arguments())
+                && (run.verdict().isAnswer()
+                        || (retryLists != null && run.classification().excludes(retryLists, failure)));
     }
 
     /** Records an attempt that has ended in time. */

@@ -26,7 +26,8 @@ public final class RetryCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {
         AnnotationValues retry = subject.annotation();
-        for (Violation each : numbers(retry).violations(RecordedMethods.isStep(subject))) {
+        boolean ignoresDefaultLimit = RecordedMethods.isStep(subject) || retry.number("callTimeout") > 0;
+        for (Violation each : numbers(retry).violations(ignoresDefaultLimit)) {
             problems.error(subject.declaration(), each);
         }
         for (Violation each : RetryNumbers.jitterViolations(retry.real("jitterRatio"))) {
