@@ -242,7 +242,7 @@ final class Repeats {
         if (outcome instanceof Throwable failure && awaitsRecovery() && mayHaveRunBeforeRejection(failure, callee)) {
             return new Objection(
                     "a call within it was rejected, possibly after its own request",
-                    "move that call out of the method, or declare that call @Idempotent(false) if it is the only request");
+                    "move that call out of the method, or declare it @Idempotent(false) if it is the only request");
         }
         if (mayHaveBeenRedirected(outcome, callee)) {
             return new Objection(
