@@ -98,6 +98,8 @@ final class Outcome {
                 || code == WeaveCode.HTTP_CLASSIFIER_MISSING
                 || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
+                || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
+                || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE;
     }

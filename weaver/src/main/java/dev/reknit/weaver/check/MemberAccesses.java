@@ -39,6 +39,9 @@ public final class MemberAccesses extends MethodVisitor {
     /** The current height of the operand stack, in slots. */
     private int height;
 
+    /** The origin of the monitor that was entered last, or of an earlier one in a local variable; null for none. */
+    private @Nullable Object monitor;
+
     /** One instruction that names a member. A lambda or method reference has the opcode {@code INVOKEDYNAMIC}. */
     public static final class Access {
         final int opcode;
@@ -65,9 +68,25 @@ public final class MemberAccesses extends MethodVisitor {
         /** The next access in the same method. */
         public @Nullable Access next;
 
+        /** The origin of the monitor of the enclosing {@code synchronized} block; null outside of such blocks. */
+        public @Nullable Object monitor;
+
+        /** Whether the instruction yields an array, into which an element is then stored. */
+        public boolean isElementWritten;
+
         private Access(int opcode, Use use) {
             this.opcode = opcode;
             this.use = use;
+        }
+
+        /** Returns whether the first operand is {@code this}, or the first argument of a static method. */
+        public boolean isOnThis() {
+            return Integer.valueOf(0).equals(origin);
+        }
+
+        /** Any local variable counts as {@code this} here, since some compilers lock a copy of the reference. */
+        public boolean isUnderOwnMonitor() {
+            return monitor instanceof Integer;
         }
 
         public boolean isLambda() {
@@ -110,6 +129,7 @@ public final class MemberAccesses extends MethodVisitor {
                 }
             }
         }
+        access.monitor = access.isUnderHandler ? monitor : null;
         if (!accesses.isEmpty()) {
             accesses.get(accesses.size() - 1).next = access;
         }
@@ -161,6 +181,13 @@ public final class MemberAccesses extends MethodVisitor {
 
     @Override
     public void visitInsn(int opcode) {
+        if (opcode == Opcodes.MONITORENTER && !(monitor instanceof Integer)) {
+            monitor = origins.get(height - 1);
+        } else if (opcode >= Opcodes.IASTORE
+                && opcode <= Opcodes.SASTORE
+                && origins.get(height - StackEffects.taken(opcode)) instanceof Access array) {
+            array.isElementWritten = true;
+        }
         if (opcode == Opcodes.POP || opcode == Opcodes.POP2) {
             int size = opcode == Opcodes.POP ? 1 : 2;
             if (origins.get(height - size) instanceof Access dropped) {
@@ -169,7 +196,14 @@ public final class MemberAccesses extends MethodVisitor {
             adjustStack(size, 0);
         } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
             // The three variants of DUP add one slot, and those of DUP2 add two.
-            adjustStack(0, opcode < Opcodes.DUP2 ? 1 : 2);
+            int size = opcode < Opcodes.DUP2 ? 1 : 2;
+            // In "return count++", the copy is inserted below the receiver of the write, which therefore moves up.
+            int skipped = (opcode - Opcodes.DUP) % 3;
+            Object receiver = skipped == 0 ? null : origins.remove(height - size - skipped);
+            adjustStack(0, size);
+            if (receiver != null) {
+                origins.put(height - size - skipped, receiver);
+            }
         } else {
             adjustStack(StackEffects.taken(opcode), StackEffects.left(opcode));
         }

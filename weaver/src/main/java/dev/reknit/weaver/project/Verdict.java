@@ -17,6 +17,8 @@ final class Verdict {
             WeaveCode.FAILED_RESULT_COMMITTED,
             WeaveCode.RETRY_WITHOUT_ROLLBACK,
             WeaveCode.WRITE_NOT_COVERED,
+            WeaveCode.NESTED_CALL_NOT_ATOMIC,
+            WeaveCode.STATE_WRITTEN_CONCURRENTLY,
             WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
             WeaveCode.STATE_MODULE_UNWOVEN,

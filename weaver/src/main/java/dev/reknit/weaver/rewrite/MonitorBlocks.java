@@ -1,5 +1,6 @@
 package dev.reknit.weaver.rewrite;
 
+import dev.reknit.weaver.check.HarmlessCalls;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -150,7 +151,7 @@ final class MonitorBlocks extends MethodVisitor {
         }
         if (owner.equals(this.owner) && !name.equals("<init>")) {
             calledOutside.add(name + descriptor);
-        } else if (!Harmless.is(owner, name)) {
+        } else if (!HarmlessCalls.include(owner, name)) {
             mayWaitOutside = true;
         }
     }
@@ -173,34 +174,5 @@ final class MonitorBlocks extends MethodVisitor {
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         thisOnStack = 0;
-    }
-
-    /** Methods assumed not to block or call application code, as used in argument checks, messages and logging. */
-    private static final class Harmless {
-        private static final Set<String> CLASSES = Set.of(
-                "java/lang/String",
-                "java/lang/StringBuilder",
-                "java/lang/Boolean",
-                "java/lang/Character",
-                "java/lang/Byte",
-                "java/lang/Short",
-                "java/lang/Integer",
-                "java/lang/Long",
-                "java/lang/Float",
-                "java/lang/Double",
-                "java/lang/Math",
-                "java/lang/System$Logger",
-                "java/math/BigDecimal",
-                "java/math/BigInteger",
-                "java/util/Objects",
-                "java/util/UUID",
-                "java/util/logging/Logger",
-                "org/slf4j/Logger",
-                "org/apache/logging/log4j/Logger",
-                "org/apache/commons/logging/Log");
-
-        private static boolean is(String owner, String name) {
-            return CLASSES.contains(owner) || owner.startsWith("java/time/") || name.equals("<init>");
-        }
     }
 }

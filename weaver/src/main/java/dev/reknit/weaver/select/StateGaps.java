@@ -51,24 +51,30 @@ final class StateGaps {
     static List<Problem> warnings(ClassPlan classPlan, ClassIndex index) {
         List<Problem> found = new ArrayList<>();
         StateWrites writes = null;
+        ConcurrentWrites concurrent = null;
         for (MethodPlan method : classPlan.methods()) {
             for (Applied each : method.applied()) {
                 if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
                     writes = writes == null ? new StateWrites(index) : writes;
-                    found.addAll(new StateGaps(classPlan, method, each, index, writes).find());
+                    concurrent = concurrent == null ? new ConcurrentWrites(classPlan, index, writes) : concurrent;
+                    found.addAll(new StateGaps(classPlan, method, each, index, writes).find(concurrent));
                 }
             }
         }
         return found;
     }
 
-    private List<Problem> find() {
+    private List<Problem> find(ConcurrentWrites concurrent) {
         checkDeferredWork();
         checkFailedResult();
         checkSkippedFailures();
         boolean isJournaledOrAtomic = methodPlan.isJournaled() || methodPlan.isAtomic();
         if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED && isJournaledOrAtomic) {
-            return problems.all(); // The other annotation reports the fallback and the alternates.
+            return problems.all(); // The other annotation reports the rest.
+        }
+        if (statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
+                || !statePolicy.values().flag("readOnly")) {
+            concurrent.check(methodPlan, subject, problems);
         }
         Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
         if (fallback != null && classPlan.durable() != null && isJournaledOrAtomic) {

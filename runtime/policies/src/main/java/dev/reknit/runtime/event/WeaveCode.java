@@ -40,7 +40,9 @@ public enum WeaveCode implements Condition {
     STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
     JOURNAL_LOGS_CALLS("durable class logs calls instead of effects"),
     WORKFLOW_FAILURES_UNDECLARED("workflow with undo methods does not declare failOn"),
-    WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run");
+    WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run"),
+    NESTED_CALL_NOT_ATOMIC("method changes another durable object without @Atomic"),
+    STATE_WRITTEN_CONCURRENTLY("rollback does not exclude other threads that write the same state");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

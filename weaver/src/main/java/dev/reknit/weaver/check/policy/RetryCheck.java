@@ -159,6 +159,6 @@ public final class RetryCheck implements Check {
         if (method.isAsynchronous()) {
             return "write when the stage has succeeded, or mark what is not state @Ephemeral";
         }
-        return "add @Checkpointed, or mark what is not state @Ephemeral";
+        return "add @Checkpointed (calls on one object then take turns), or mark what is not state @Ephemeral";
     }
 }

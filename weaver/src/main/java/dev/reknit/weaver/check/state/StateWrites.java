@@ -13,8 +13,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds evidence that a method changes its object's state: it assigns a saved field, or calls a mutator of the JDK's
@@ -26,14 +29,12 @@ import java.util.regex.Pattern;
  * only through saved fields and getters. Calls and lambdas on state are searched in turn, except for methods that have
  * a state annotation ({@link #isAnnotated}).
  *
- * <p>The search misses array elements and objects in local variables, so it serves only for warnings. Not thread-safe.
+ * <p>The search misses objects in arrays and local variables, so it serves only for warnings. Not thread-safe.
  */
 public final class StateWrites {
     private static final Pattern MUTATOR = Pattern.compile("(add|put|remove|retain|replace|clear|set|offer|poll|push"
-            + "|pop|merge|compute|sort|increment|decrement|accumulate|update|getAnd|compareAnd)([A-Z].*)?");
-
-    /** The origin of local variable 0, which is {@code this}, or the first argument of a static method. */
-    private static final Integer FIRST_LOCAL = 0;
+            + "|pop|merge|compute|sort|increment|decrement|accumulate|update|getAnd|compareAnd)([A-Z].*)?"
+            + "|take|drainTo|fill");
 
     private final ClassIndex index;
 
@@ -57,17 +58,32 @@ public final class StateWrites {
                 new Use(/* isField= */ false, owner, method.name(), method.descriptor()), new HashSet<>());
     }
 
+    /** Returns whether other classes can call a method, and it is known to change its receiver, annotated or not. */
+    public boolean isWritingMethod(Use method) {
+        return declarationOf(method)
+                        .filter(each -> !each.isStatic() && !each.has(Opcodes.ACC_PRIVATE))
+                        .isPresent()
+                && bodyOf(method).stream()
+                        .anyMatch(each ->
+                                pathOf(each) != null && (each.isElementWritten || writes(each, new HashSet<>())));
+    }
+
+    /** Returns whether a method changes one of the JDK's collections or atomics, or an array. */
+    public static boolean isJdkMutator(Use method) {
+        return method.owner().startsWith("java/util/")
+                && MUTATOR.matcher(method.name()).matches();
+    }
+
     /** Searches a method, unless it is in {@code searched}; that set ends recursion. */
     private boolean changesReceiver(Use method, Set<Use> searched) {
         if (RawClassFile.isPlatform(method.owner())) {
-            return method.owner().startsWith("java/util/")
-                    && MUTATOR.matcher(method.name()).matches();
+            return isJdkMutator(method);
         }
         if (!searched.add(method)) {
             return false;
         }
         for (Access each : accessesOf(method)) {
-            if (isOnState(each, new HashSet<>()) && writes(each, searched)) {
+            if (pathOf(each) != null && writes(each, searched)) {
                 return true;
             }
         }
@@ -78,38 +94,42 @@ public final class StateWrites {
         return access.use.isField() ? access.isWrite() : changesReceiver(access.use, searched);
     }
 
-    /**
-     * Follows the chain of an access back to its start.
-     *
-     * @param examinedGetters the methods that {@link #yieldsPartOfReceiver} has begun to examine, which ends recursion
-     */
-    private boolean isOnState(Access access, Set<Use> examinedGetters) {
-        if (access.use.isField() && !isSavedField(access.use)) {
-            return false;
-        }
-        if (access.origin instanceof Access previous) {
-            return isOnState(previous, examinedGetters) && yieldsPartOfReceiver(previous.use, examinedGetters);
-        }
-        return FIRST_LOCAL.equals(access.origin);
+    /** Returns the fields in the chain of an access, such as {@code .cart.items}; null if it is not on state. */
+    public @Nullable String pathOf(Access access) {
+        return pathOf(access, new HashSet<>());
     }
 
     /**
-     * Returns whether a member yields a part of its receiver, rather than a copy or a builder. A field does, and JDK
-     * methods are assumed to. Any other method is judged by its last access, which is taken to be its result.
+     * Follows the chain of an access back to its start.
+     *
+     * @param examinedGetters the methods that {@link #pathOfResult} has begun to examine, which ends recursion
      */
-    private boolean yieldsPartOfReceiver(Use member, Set<Use> examinedGetters) {
-        if (member.isField() || RawClassFile.isPlatform(member.owner())) {
-            return true;
+    private @Nullable String pathOf(Access access, Set<Use> examinedGetters) {
+        String start = access.origin instanceof Access previous
+                ? pathOfResult(previous, examinedGetters)
+                : access.isOnThis() ? "" : null;
+        if (start == null || !access.use.isField()) {
+            return start;
         }
-        if (!examinedGetters.add(member)) {
-            return true;
+        return isSavedField(access.use) ? start + '.' + access.use.name() : null;
+    }
+
+    /**
+     * Returns the path of the value of an access; null for a copy or a builder. JDK methods are assumed to yield a part
+     * of their receiver. Any other method is judged by its last access, which is taken to be its result.
+     */
+    private @Nullable String pathOfResult(Access access, Set<Use> examinedGetters) {
+        String path = pathOf(access, examinedGetters);
+        Use member = access.use;
+        if (path == null
+                || member.isField()
+                || RawClassFile.isPlatform(member.owner())
+                || !examinedGetters.add(member)) {
+            return path;
         }
         List<Access> body = accessesOf(member);
-        if (body.isEmpty()) {
-            return false;
-        }
-        Access last = body.get(body.size() - 1);
-        return isOnState(last, examinedGetters) && yieldsPartOfReceiver(last.use, examinedGetters);
+        String rest = body.isEmpty() ? null : pathOfResult(body.get(body.size() - 1), examinedGetters);
+        return rest == null ? null : path + rest;
     }
 
     /** Returns whether the nearest declaration of a field is part of the state. */
@@ -125,17 +145,32 @@ public final class StateWrites {
 
     /** Returns the accesses of the nearest declaration of a method; none if that has a state annotation. */
     private List<Access> accessesOf(Use method) {
-        for (ClassModel type : ownerAndSuperclasses(method)) {
-            MethodModel declared =
-                    type.method(method.name(), method.descriptor()).orElse(null);
-            if (declared != null) {
-                return isAnnotated(declared) ? List.of() : accessesIn(type).getOrDefault(method.member(), List.of());
-            }
-        }
-        return List.of();
+        return declarationOf(method).filter(StateWrites::isAnnotated).isPresent() ? List.of() : bodyOf(method);
     }
 
-    private Map<String, List<Access>> accessesIn(ClassModel type) {
+    /** Returns the accesses of the nearest declaration of a method; none for the JDK. */
+    public List<Access> bodyOf(Use method) {
+        return declarerOf(method)
+                .map(type -> accessesIn(type).get(method.member()))
+                .orElse(List.of());
+    }
+
+    /** Returns the nearest declaration of a method, unless it is called on a type of the JDK. */
+    public Optional<MethodModel> declarationOf(Use method) {
+        return declarerOf(method).flatMap(type -> type.method(method.name(), method.descriptor()));
+    }
+
+    private Optional<ClassModel> declarerOf(Use method) {
+        return RawClassFile.isPlatform(method.owner())
+                ? Optional.empty()
+                : ownerAndSuperclasses(method).stream()
+                        .filter(type ->
+                                type.method(method.name(), method.descriptor()).isPresent())
+                        .findFirst();
+    }
+
+    /** Returns the accesses of each method of a class, by name and descriptor. */
+    public Map<String, List<Access>> accessesIn(ClassModel type) {
         return accessesByClass.computeIfAbsent(type.name(), name -> MemberAccesses.of(name, index));
     }
 

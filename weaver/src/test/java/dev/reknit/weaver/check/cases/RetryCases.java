@@ -325,7 +325,7 @@ final class RetryCases {
 
         @Retry
         @Expect("warning: @Retry: writes count, total, and a retry sees the writes of the failed attempt;"
-                + " add @Checkpointed, or mark what is not state @Ephemeral")
+                + " add @Checkpointed (calls on one object then take turns), or mark what is not state @Ephemeral")
         void add(int amount) {
             total += amount;
             count++;

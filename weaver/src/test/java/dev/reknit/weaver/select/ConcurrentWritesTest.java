@@ -1,0 +1,286 @@
+package dev.reknit.weaver.select;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
+import dev.reknit.Journaled;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Test;
+
+/** The build names the methods whose rollback can meet another thread's write, and no others. */
+class ConcurrentWritesTest {
+    static class Counts {
+        int hits;
+        int misses;
+    }
+
+    static class Account {
+        final ReentrantLock lock = new ReentrantLock();
+        final long[] slots = new long[2];
+        final Map<String, Integer> totals = new HashMap<>();
+        final AtomicLong ids = new AtomicLong();
+        final Counts counts = new Counts();
+        long balance;
+        int version;
+
+        @Ephemeral
+        int calls;
+
+        void deposit() {
+            lock.lock();
+            try {
+                balance++;
+                slots[0]++;
+                count("in");
+                ids.incrementAndGet();
+                counts.hits++;
+                calls++;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void count(String key) {
+            totals.merge(key, 1, Integer::sum);
+        }
+
+        void delegate() {
+            otherFields();
+        }
+
+        @Checkpointed
+        long field() {
+            return balance--;
+        }
+
+        @Checkpointed
+        long element() {
+            return --slots[0];
+        }
+
+        @Atomic
+        void key(List<String> keys) {
+            keys.forEach(each -> count(each.trim()));
+        }
+
+        @Checkpointed
+        synchronized void atomic() {
+            ids.set(0);
+        }
+
+        @Checkpointed
+        void otherFields() {
+            version += totals.size();
+            counts.misses++;
+            calls++;
+        }
+    }
+
+    static class Monitored {
+        final Object lock = new Object();
+        int balance;
+
+        synchronized void deposit() {
+            balance++;
+        }
+
+        void depositInBlock() {
+            synchronized (this) {
+                balance++;
+            }
+        }
+
+        @Checkpointed
+        synchronized void method(Runnable pay) {
+            balance--;
+            pay.run();
+        }
+
+        @Checkpointed
+        String block(Runnable pay) {
+            synchronized (this) {
+                balance--;
+                pay.run();
+            }
+            return String.valueOf(1);
+        }
+
+        @Checkpointed
+        void blockAtTheEnd(Runnable pay) {
+            pay.run();
+            synchronized (this) {
+                balance--;
+            }
+        }
+
+        @Checkpointed
+        void helper() {
+            deposit();
+        }
+
+        @Checkpointed
+        void failsAfterBlock(Runnable pay) {
+            synchronized (this) {
+                balance--;
+            }
+            pay.run();
+        }
+
+        @Checkpointed
+        void otherMonitor(Runnable pay) {
+            synchronized (lock) {
+                balance--;
+                pay.run();
+            }
+        }
+    }
+
+    static class SingleThreaded {
+        int balance;
+
+        void deposit() {
+            balance++;
+        }
+
+        @Checkpointed
+        void pay() {
+            balance--;
+        }
+    }
+
+    static class Jobs {
+        final Queue<String> queue = new ConcurrentLinkedQueue<>();
+
+        void submit() {
+            queue.add("job");
+        }
+
+        int size() {
+            return queue.size();
+        }
+    }
+
+    static class Service {
+        final Jobs given;
+        final Jobs own = new Jobs();
+
+        @Ephemeral
+        final Jobs excluded;
+
+        Service(Jobs jobs) {
+            given = jobs;
+            excluded = jobs;
+        }
+
+        @Checkpointed
+        void writing() {
+            given.submit();
+        }
+
+        @Checkpointed
+        int harmless() {
+            own.submit();
+            excluded.submit();
+            return given.size();
+        }
+    }
+
+    @Checkpointed
+    static class Inventory {
+        final List<String> orders = new ArrayList<>();
+
+        @Journaled
+        void sell(String order) {
+            orders.add(order);
+        }
+
+        @Journaled
+        void sellAll(List<String> all) {
+            all.forEach(this::sell);
+            sell(all.isEmpty() ? "none" : "end");
+        }
+
+        @Journaled
+        void forward(Inventory other) {
+            other.sell("order");
+        }
+
+        int size() {
+            return orders.size();
+        }
+    }
+
+    static class Cart {
+        @Checkpointed
+        void direct(Inventory inventory) {
+            inventory.sell("order");
+        }
+
+        @Checkpointed
+        void inLambda(Inventory inventory, List<String> all) {
+            all.forEach(each -> inventory.sell(each.trim()));
+        }
+
+        @Checkpointed
+        int reading(Inventory inventory) {
+            return inventory.size();
+        }
+
+        @Atomic
+        void atomic(Inventory inventory) {
+            inventory.sell("order");
+        }
+    }
+
+    @Test
+    void plainWriter_isReportedOnlyForTheSameState() {
+        assertThat(warned(Account.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
+                .containsExactly("field", "element", "key", "atomic");
+        assertThat(warned(SingleThreaded.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
+                .isEmpty();
+    }
+
+    @Test
+    void monitor_isReportedOnlyIfItIsReleasedBeforeTheRollback() {
+        assertThat(warned(Monitored.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
+                .containsExactly("failsAfterBlock", "otherMonitor");
+    }
+
+    @Test
+    void threadSafeObject_isReportedIfItIsGivenStateAndWritten() {
+        assertThat(warned(Service.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY)).containsExactly("writing");
+    }
+
+    @Test
+    void nestedCall_isReportedIfItWritesAnotherObjectWithoutAtomic() {
+        assertThat(warned(Cart.class, WeaveCode.NESTED_CALL_NOT_ATOMIC)).containsExactly("direct", "inLambda");
+        assertThat(warned(Inventory.class, WeaveCode.NESTED_CALL_NOT_ATOMIC)).containsExactly("forward");
+    }
+
+    private static List<String> warned(Class<?> type, WeaveCode code) {
+        ClassIndex index = ClassIndex.of(type.getClassLoader());
+        byte[] bytes = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));
+        List<Problem> problems = Weaver.standard().weave(bytes, index).report().problems();
+        assertThat(problems)
+                .filteredOn(each -> !each.member().isEmpty())
+                .noneMatch(each -> each.severity() == Problem.Severity.ERROR);
+        return problems.stream()
+                .filter(each -> each.code() == code)
+                .map(each -> each.member().replaceAll("\\(.*", ""))
+                .toList();
+    }
+}
