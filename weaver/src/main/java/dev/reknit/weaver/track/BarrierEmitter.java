@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.track.TouchRules.Barrier;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -11,14 +12,15 @@ import net.bytebuddy.jar.asm.Type;
  * No barrier contains a branch, so none needs a stack map frame.
  */
 final class BarrierEmitter {
-    /** The additional operand stack slots that a barrier needs: for an array, an index and the undo log. */
-    static final int EXTRA_STACK = 3;
+    /** The additional operand stack slots that a barrier needs: for three operands and the undo log. */
+    static final int EXTRA_STACK = 4;
 
     private static final String OBJECT = "Ljava/lang/Object;";
 
     private final MethodVisitor code;
     private final int log;
     private final int firstFreeLocal;
+    final UseBarriers uses;
 
     private int localsNeeded;
     private boolean hasBarriers;
@@ -34,11 +36,12 @@ final class BarrierEmitter {
         this.code = code;
         this.log = log;
         this.firstFreeLocal = firstFreeLocal;
+        this.uses = new UseBarriers(code, log, firstFreeLocal);
     }
 
     /** Returns whether any barrier was generated, other than by {@link #afterUntrackedCreation}. */
     boolean hasBarriers() {
-        return hasBarriers;
+        return hasBarriers || uses.hasAny();
     }
 
     /**
@@ -56,7 +59,7 @@ final class BarrierEmitter {
 
     /** Returns the number of local variables that the barriers need, including those of the method if they add any. */
     int localsNeeded() {
-        return localsNeeded;
+        return Math.max(localsNeeded, uses.localsNeeded());
     }
 
     /** Has the parameter in a local variable copied if it is known to be state. */
@@ -68,26 +71,29 @@ final class BarrierEmitter {
     // ---- fields
 
     /** Calls the method that {@link Members} adds to the declaring class, which logs the fields of the target. */
-    void beforeLoggedWrite(String accessibleOwner, String declaring, int valueSlots) {
-        copyTargetToTop(valueSlots);
-        call(accessibleOwner, Names.TOUCH, "L" + declaring + ";");
+    void beforeLoggedWrite(String accessibleOwner, TrackedClass declaring, FieldModel field, int valueSlots) {
+        copyTargetToTop(code, valueSlots);
+        if (declaring.numbersFields()) {
+            code.visitLdcInsn(declaring.bitOf(field));
+        }
+        call(accessibleOwner, Names.TOUCH, "L" + declaring.name() + (declaring.numbersFields() ? ";I" : ";"));
     }
 
     /** Reports the target of a write to an unlogged field, such as a public one. */
     void beforeUnloggedWrite(int valueSlots) {
-        copyTargetToTop(valueSlots);
+        copyTargetToTop(code, valueSlots);
         call(Names.OPEN_FIELDS, "writing", OBJECT);
     }
 
     /** Has the target copied before a write to a state field that a class outside the nest declares. */
     void beforeWriteOutsideNest(int valueSlots) {
-        copyTargetToTop(valueSlots);
+        copyTargetToTop(code, valueSlots);
         new TouchBarriers(code, log).writing();
         hasBarriers = true;
     }
 
     /** Turns the stack {@code target, value} into {@code target, value, target}. */
-    private void copyTargetToTop(int valueSlots) {
+    static void copyTargetToTop(MethodVisitor code, int valueSlots) {
         if (valueSlots == 1) {
             code.visitInsn(Opcodes.DUP2);
             code.visitInsn(Opcodes.POP);
@@ -100,8 +106,15 @@ final class BarrierEmitter {
 
     /** Has the value that was read copied if it is untracked. */
     void afterLoggedRead() {
-        code.visitInsn(Opcodes.DUP);
-        call(Names.LOG, "reach", OBJECT);
+        code.visitInsn(log >= 0 ? Opcodes.DUP_X1 : Opcodes.DUP);
+        call(Names.LOG, "reach", log >= 0 ? OBJECT + OBJECT : OBJECT);
+    }
+
+    /** Leaves a copy of the target for {@link #afterLoggedRead}, except in a constructor. */
+    void beforeLoggedRead() {
+        if (log >= 0) {
+            code.visitInsn(Opcodes.DUP);
+        }
     }
 
     /** Leaves a copy of the target on the stack, which {@link #afterUnloggedRead} consumes. */
@@ -119,6 +132,11 @@ final class BarrierEmitter {
     void beforeCursorRead() {
         new TouchBarriers(code, log).usingCursor();
         hasBarriers = true;
+    }
+
+    /** Has the objects that the call creates from now on logged, because a transient field may keep them. */
+    void usingTransients() {
+        call(Names.BIRTHS, "usingTransients", "");
     }
 
     // ---- arrays
@@ -150,8 +168,17 @@ final class BarrierEmitter {
 
     /** Saves the whole array on top of the stack, because code without barriers may write to it. */
     void saveEscapingArray() {
+        saveArray("all");
+    }
+
+    /** Saves the array on top of the stack, which a stream will only read. */
+    void saveStreamedArray() {
+        saveArray(log >= 0 ? "reading" : "all");
+    }
+
+    private void saveArray(String barrier) {
         code.visitInsn(Opcodes.DUP);
-        call(Names.ARRAYS, "all", OBJECT);
+        call(Names.ARRAYS, barrier, OBJECT);
         letsArraysOut = true;
     }
 

@@ -96,6 +96,9 @@ final class Barriers extends Operands {
     @Override
     public void visitCode() {
         super.visitCode();
+        if (body.log() >= 0 && openFields.hasCache()) {
+            emit.usingTransients();
+        }
         if (!body.isLambda() && !body.checkpointed()) {
             return;
         }
@@ -116,12 +119,18 @@ final class Barriers extends Operands {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        if (!body.isConstructor()
+                && (opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD)
+                && touchRules.reportsUses()
+                && openFields.isCache(owner, name)) {
+            emit.usingTransients();
+        }
         switch (opcode) {
             case Opcodes.GETFIELD -> readField(owner, name, descriptor);
             case Opcodes.PUTFIELD -> {
                 saveArrayStoredInField(owner, name, descriptor);
                 beforeFieldWrite(owner, name, descriptor);
-                super.visitFieldInsn(opcode, owner, name, descriptor);
+                assign(owner, name, descriptor);
             }
             case Opcodes.PUTSTATIC -> {
                 saveArrayStoredInField(owner, name, descriptor);
@@ -143,6 +152,7 @@ final class Barriers extends Operands {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterUnloggedRead();
         } else if (isLoggedAndMayHoldUntracked(owner, name, descriptor) && !isNew(operand(0))) {
+            emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterLoggedRead();
         } else {
@@ -181,12 +191,27 @@ final class Barriers extends Operands {
         }
     }
 
+    /** Emits a {@code putfield}, with use barriers if the field is copied. */
+    private void assign(String owner, String name, String descriptor) {
+        int valueSlots = Type.getType(descriptor).getSize();
+        boolean isCopied = touchRules.reportsUses()
+                && isReportable(operand(valueSlots))
+                && openFields.isCopied(owner, name, descriptor);
+        if (isCopied) {
+            emit.uses.beforeAssignment(name, valueSlots);
+        }
+        super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
+        if (isCopied) {
+            emit.uses.returned();
+        }
+    }
+
     private void beforeLoggedWrite(TrackedClass declaring, String owner, @Nullable FieldModel field, int valueSlots) {
         if (field != null && !field.isFinal() && isReportable(operand(valueSlots))) {
             // A declaring class in another nest may be inaccessible, so the barrier is then called through the owner
             // that the instruction names, which inherits the field.
             String accessibleOwner = nest.find(declaring.name()) == null ? owner : declaring.name();
-            emit.beforeLoggedWrite(accessibleOwner, declaring.name(), valueSlots);
+            emit.beforeLoggedWrite(accessibleOwner, declaring, field, valueSlots);
         }
     }
 
@@ -267,7 +292,14 @@ final class Barriers extends Operands {
         // A new untracked object is reported after the call, but only the stack before the call shows that it is new.
         boolean reportsCreation = touchRules.isEnabled() && createsUntracked(owner, name, argumentSlots);
         followsNewCollector = returnsNewCollector(owner, name);
+        UseRule use = touchRules.useOf(opcode, owner, name, descriptor);
+        if (use != null) {
+            emit.uses.before(use, opcode, owner, name, descriptor);
+        }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        if (use != null) {
+            emit.uses.after(use);
+        }
         if (reportsCreation) {
             emit.afterUntrackedCreation();
         }
@@ -284,6 +316,11 @@ final class Barriers extends Operands {
         Type[] arguments = Type.getArgumentTypes(descriptor);
         if (owner.equals("java/lang/reflect/Array") && name.startsWith("set")) {
             emit.saveEscapingArguments(arguments, 0); // Array.set declares its array as an Object.
+        } else if (owner.equals("java/util/Arrays")
+                && name.equals("stream")
+                && arguments.length == 1
+                && firstArrayToSave(arguments) == 0) {
+            emit.saveStreamedArray();
         } else if (mentionsArray(descriptor) && escapes.mayWrite(opcode, owner, name, descriptor)) {
             emit.saveEscapingArguments(arguments, firstArrayToSave(arguments));
         }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -26,7 +27,7 @@ import net.bytebuddy.jar.asm.Type;
  * <p>An <i>open</i> field is a state field that is not logged, such as a public one. If a class of another nest
  * declares it, only the runtime knows whether the object has a mark, so the inserted code calls the runtime instead.
  *
- * <p>A constructor also sets the object's initial mark, and omits the test while the object cannot have escaped. The
+ * <p>A constructor also sets the object's initial mark and its birth, and omits the test while the object cannot have escaped. The
  * inserted code has no branch, so it needs no stack map frame.
  */
 final class DirtyChecks extends Operands {
@@ -109,8 +110,15 @@ final class DirtyChecks extends Operands {
             super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
             return;
         }
+        FieldModel logged = declaring.loggedField(name, descriptor);
+        if (codeKind == Code.OUTSIDE_OF_SCOPES && logged != null && declaring.numbersFields() && !isNew(object)) {
+            // Tells the rollbacks of other threads that the field is not theirs to restore.
+            BarrierEmitter.copyTargetToTop(mv, Type.getType(descriptor).getSize());
+            mv.visitLdcInsn(declaring.bitOf(logged));
+            callGenerated(declaring, owner, Names.PLAIN, "I");
+        }
         putAndKeep(owner, name, descriptor);
-        boolean isCopiedField = declaring.loggedField(name, descriptor) == null;
+        boolean isCopiedField = logged == null;
         // A constructor, and a write to a copied field, may use this same code within a scope.
         boolean mayRunInScope = codeKind == Code.CONSTRUCTOR || isCopiedField;
         // If this argument is true and a scope is open, the runtime leaves the write to that scope. A scope does not
@@ -229,6 +237,11 @@ final class DirtyChecks extends Operands {
         if (initializesThis && declaresMark && !owner.equals(self)) {
             mv.visitVarInsn(Opcodes.ALOAD, 0);
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, self, Names.BORN, "(L" + self + ";)V", false);
+        }
+        if (initializesThis && nest.find(self) != null && !owner.equals(self)) {
+            mv.visitVarInsn(Opcodes.ALOAD, 0);
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.BIRTHS, "now", "()J", false);
+            mv.visitFieldInsn(Opcodes.PUTFIELD, self, Names.STAMP, "J");
         }
     }
 

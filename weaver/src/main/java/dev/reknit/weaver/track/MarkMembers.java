@@ -103,12 +103,16 @@ final class MarkMembers {
         code.visitInsn(Opcodes.LCONST_0);
         code.visitInsn(Opcodes.LCMP);
         code.visitJumpInsn(Opcodes.IFEQ, done);
-        setFirst(code);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitVarInsn(Opcodes.LLOAD, 1);
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, Names.BORN, "(L" + owner + ";J)V", false);
         code.visitLabel(done);
         code.visitFrame(Opcodes.F_APPEND, 1, new Object[] {Opcodes.LONG}, 0, null);
         code.visitInsn(Opcodes.RETURN);
         code.visitMaxs(4, 3);
         code.visitEnd();
+        // JDK 17 compiles no method that has an unresolved dynamic constant, so that branch is a method of its own.
+        setFirst(into.visitMethod(access, Names.BORN, "(L" + owner + ";J)V", null, null));
     }
 
     /**
@@ -117,6 +121,7 @@ final class MarkMembers {
      * dynamic constants.
      */
     private void setFirst(MethodVisitor code) {
+        code.visitCode();
         if (hasDynamicConstants) {
             ConstantDynamic type = new ConstantDynamic("J", "Ljava/lang/Class;", PRIMITIVE_CLASS);
             code.visitLdcInsn(new ConstantDynamic(
@@ -129,6 +134,9 @@ final class MarkMembers {
         } else {
             code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.MARK, "J");
         }
+        code.visitInsn(Opcodes.RETURN);
+        code.visitMaxs(4, 3);
+        code.visitEnd();
     }
 
     /** Generates {@code if (self.mark < 0) Keeper.written(self, known);}. */

@@ -35,12 +35,16 @@ final class Members {
     private final String owner;
     private final String ownerDescriptor;
 
+    /** The descriptor of the fields that have one bit for each logged field. */
+    private final String bits;
+
     Members(ClassVisitor into, ClassModel type, TrackedClass tracked) {
         this.into = into;
         this.type = type;
         this.tracked = tracked;
         this.owner = type.name();
         this.ownerDescriptor = "L" + owner + ";";
+        this.bits = tracked.logged().size() <= Character.SIZE ? "C" : "I";
     }
 
     void write() {
@@ -55,12 +59,20 @@ final class Members {
         }
         writeUndo();
         writeReach();
+        writeBirthGetter();
         writeLockGetter();
         writeLockSetter();
         if (tracked.hasNonFinalLoggedField()) {
+            addField(HIDDEN_FIELD, Names.OWN, bits, null);
+            addField(HIDDEN_FIELD, Names.PLAIN, bits, null);
+            addField(HIDDEN_FIELD, Names.PLAIN_WRITER, "I", null);
             writeSave();
             writeTouch();
             writeTouchWithoutLog();
+            writeTouchOfAnyField("");
+            writeTouchOfAnyField(Names.LOG_DESCRIPTOR);
+            writePlain();
+            writeStampAfterUndo();
         }
     }
 
@@ -73,7 +85,7 @@ final class Members {
     }
 
     /**
-     * Generates {@code if (level == LEVEL) { this.stamp = stamp; this.b = log.take...; this.a = log.take...; } else
+     * Generates {@code if (level == LEVEL) { this.stamp = ...; if (restores(b)) this.b = log.take...; ... } else
      * super.undo(level, stamp, log);}.
      */
     private void writeUndo() {
@@ -84,7 +96,13 @@ final class Members {
         code.visitLdcInsn(tracked.level());
         code.visitJumpInsn(Opcodes.IF_ICMPNE, other);
         code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitVarInsn(Opcodes.LLOAD, 2);
+        if (tracked.hasNonFinalLoggedField()) {
+            code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitVarInsn(Opcodes.ALOAD, 4);
+            callStatic(code, owner, Names.STAMP, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")J");
+        } else {
+            code.visitVarInsn(Opcodes.LLOAD, 2);
+        }
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.STAMP, "J");
         List<FieldModel> fields = tracked.logged();
         for (int i = fields.size() - 1; i >= 0; i--) {
@@ -102,11 +120,19 @@ final class Members {
             code.visitVarInsn(Opcodes.ALOAD, 4);
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), Names.UNDO, descriptor, false);
         }
-        endMethod(code, Opcodes.RETURN, 5, 5);
+        endMethod(code, Opcodes.RETURN, 6, 5);
     }
 
     private void restoreField(MethodVisitor code, FieldModel field) {
         Type of = Type.getType(field.descriptor());
+        Label skipped = new Label();
+        String logged = loadAsLogged(code, field);
+        code.visitLdcInsn(tracked.bitOf(field));
+        load(code, Names.PLAIN, bits);
+        load(code, Names.PLAIN_WRITER, "I");
+        code.visitVarInsn(Opcodes.ALOAD, 4);
+        callStatic(code, Names.FIELD_WRITERS, "restores", "(" + logged + "III" + Names.LOG_DESCRIPTOR + ")Z");
+        code.visitJumpInsn(Opcodes.IFEQ, skipped);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 4);
         if (of.getSort() >= Type.ARRAY) {
@@ -125,6 +151,19 @@ final class Members {
             }
         }
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, field.name(), field.descriptor());
+        code.visitLabel(skipped);
+        code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+    }
+
+    /** Generates {@code return FieldWriters.undoing(self.stamp, self.own, log);}. */
+    private void writeStampAfterUndo() {
+        MethodVisitor code = beginMethod(
+                Opcodes.ACC_PRIVATE | CALLED_BY_NEST, Names.STAMP, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")J");
+        loadStamp(code);
+        load(code, Names.OWN, bits);
+        code.visitVarInsn(Opcodes.ALOAD, 1);
+        callStatic(code, Names.FIELD_WRITERS, "undoing", "(JI" + Names.LOG_DESCRIPTOR + ")J");
+        endMethod(code, Opcodes.LRETURN, 4, 2);
     }
 
     /** Generates the method that passes the value of each field that may hold an untracked object to the undo log. */
@@ -145,6 +184,12 @@ final class Members {
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), Names.REACH, descriptor, false);
         }
         endMethod(code, Opcodes.RETURN, 2, 2);
+    }
+
+    private void writeBirthGetter() {
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Marks.PREFIX + "birth", "()J");
+        loadStamp(code);
+        endMethod(code, Opcodes.LRETURN, 2, 1);
     }
 
     private void writeLockGetter() {
@@ -201,6 +246,7 @@ final class Members {
         loadStamp(code);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "isSaved", "(J)Z", false);
         code.visitJumpInsn(Opcodes.IFNE, saved);
+        resetBits(code);
         code.visitVarInsn(Opcodes.ALOAD, 1);
         // Besides the fields, the entry has one reference, the object, and two numbers: its level and old stamp.
         code.visitLdcInsn(references + 1);
@@ -222,7 +268,27 @@ final class Members {
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "epoch", "()J", false);
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.STAMP, "J");
-        endMethod(code, Opcodes.RETURN, 5, 2);
+        endMethod(code, Opcodes.RETURN, 8, 2);
+    }
+
+    /** Generates {@code self.own = FieldWriters.saving(...); self.plain = 0;}. */
+    private void resetBits(MethodVisitor code) {
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        loadStamp(code);
+        load(code, Names.OWN, bits);
+        load(code, Names.PLAIN, bits);
+        load(code, Names.PLAIN_WRITER, "I");
+        code.visitVarInsn(Opcodes.ALOAD, 1);
+        callStatic(
+                code,
+                Names.FIELD_WRITERS,
+                "saving",
+                "(" + Names.TRACKED_DESCRIPTOR + "JIII" + Names.LOG_DESCRIPTOR + ")I");
+        code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.OWN, bits);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitInsn(Opcodes.ICONST_0);
+        code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.PLAIN, bits);
     }
 
     private void loadStamp(MethodVisitor code) {
@@ -230,9 +296,19 @@ final class Members {
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.STAMP, "J");
     }
 
+    private void load(MethodVisitor code, String field, String descriptor) {
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitFieldInsn(Opcodes.GETFIELD, owner, field, descriptor);
+    }
+
     private void logField(MethodVisitor code, FieldModel field) {
-        Type of = Type.getType(field.descriptor());
         code.visitVarInsn(Opcodes.ALOAD, 1);
+        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "put", "(" + loadAsLogged(code, field) + ")V", false);
+    }
+
+    /** Loads a field as a reference or a {@code long}, and returns the descriptor of that type. */
+    private String loadAsLogged(MethodVisitor code, FieldModel field) {
+        Type of = Type.getType(field.descriptor());
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitFieldInsn(Opcodes.GETFIELD, owner, field.name(), field.descriptor());
         switch (of.getSort()) {
@@ -244,48 +320,102 @@ final class Members {
             }
             default -> code.visitInsn(Opcodes.I2L);
         }
-        String descriptor = of.getSort() >= Type.ARRAY ? "(Ljava/lang/Object;)V" : "(J)V";
-        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "put", descriptor, false);
+        return of.getSort() >= Type.ARRAY ? "Ljava/lang/Object;" : "J";
     }
 
     /**
-     * Generates {@code if (self != null && self.stamp != log.epoch()) save(self, log);}. If the object is null, the
-     * subsequent field write throws.
+     * Generates {@code if (self != null) { if (self.stamp != log.epoch() && !isNew(self)) save(self, log); self.own |= bit; }}. If the
+     * object is null, the subsequent field write throws.
      */
     private void writeTouch() {
-        MethodVisitor code = beginMethod(
-                tracked.generatedMethodAccess(), Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
+        MethodVisitor code = beginBarrier(Names.TOUCH, "I" + Names.LOG_DESCRIPTOR);
+        Label saved = new Label();
         Label done = new Label();
-        code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitJumpInsn(Opcodes.IFNULL, done);
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.STAMP, "J");
-        code.visitVarInsn(Opcodes.ALOAD, 1);
+        loadStamp(code);
+        code.visitVarInsn(Opcodes.ALOAD, 2);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "epoch", "()J", false);
         code.visitInsn(Opcodes.LCMP);
-        code.visitJumpInsn(Opcodes.IFEQ, done);
+        code.visitJumpInsn(Opcodes.IFEQ, saved);
         code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitVarInsn(Opcodes.ALOAD, 1);
+        loadStamp(code);
+        code.visitVarInsn(Opcodes.ALOAD, 2);
+        callStatic(code, Names.BIRTHS, "isNew", "(" + Names.MARKED_DESCRIPTOR + "J" + Names.LOG_DESCRIPTOR + ")Z");
+        code.visitJumpInsn(Opcodes.IFNE, done);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitVarInsn(Opcodes.ALOAD, 2);
         callStatic(code, owner, Names.SAVE, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
-        code.visitLabel(done);
+        code.visitLabel(saved);
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        setBitAndEnd(code, Names.OWN, done);
+    }
+
+    /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, bit, log); else plain(self, bit);}. */
+    private void writeTouchWithoutLog() {
+        MethodVisitor code = beginBarrier(Names.TOUCH, "I");
+        Label outside = new Label();
+        code.visitVarInsn(Opcodes.ILOAD, 1);
+        callStatic(code, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR);
+        code.visitInsn(Opcodes.DUP);
+        code.visitJumpInsn(Opcodes.IFNULL, outside);
+        callStatic(code, owner, Names.TOUCH, "(" + ownerDescriptor + "I" + Names.LOG_DESCRIPTOR + ")V");
+        code.visitInsn(Opcodes.RETURN);
+        code.visitLabel(outside);
+        code.visitFrame(Opcodes.F_FULL, 0, null, 3, new Object[] {owner, Opcodes.INTEGER, Names.LOG});
+        code.visitInsn(Opcodes.POP);
+        callStatic(code, owner, Names.PLAIN, "(" + ownerDescriptor + "I)V");
         endMethod(code, Opcodes.RETURN, 4, 2);
     }
 
-    /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, log);}. */
-    private void writeTouchWithoutLog() {
-        MethodVisitor code = beginMethod(tracked.generatedMethodAccess(), Names.TOUCH, "(" + ownerDescriptor + ")V");
+    /** Generates the barrier without a bit, which classes that an earlier version has woven call. */
+    private void writeTouchOfAnyField(String log) {
+        MethodVisitor code = beginBarrier(Names.TOUCH, log);
+        code.visitInsn(Opcodes.ICONST_M1);
+        if (!log.isEmpty()) {
+            code.visitVarInsn(Opcodes.ALOAD, 1);
+        }
+        callStatic(code, owner, Names.TOUCH, "(" + ownerDescriptor + "I" + log + ")V");
+        endMethod(code, Opcodes.RETURN, 3, 2);
+    }
+
+    /**
+     * Generates {@code if (self != null && (self.plain & bit) == 0 && isPlainWrite()) { self.writer = writer(self.writer);
+     * self.plain |= bit; }}.
+     */
+    private void writePlain() {
+        MethodVisitor code = beginBarrier(Names.PLAIN, "I");
         Label done = new Label();
-        callStatic(code, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR);
-        code.visitVarInsn(Opcodes.ASTORE, 1);
-        code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitJumpInsn(Opcodes.IFNULL, done);
+        load(code, Names.PLAIN, bits);
+        code.visitVarInsn(Opcodes.ILOAD, 1);
+        code.visitInsn(Opcodes.IAND);
+        code.visitJumpInsn(Opcodes.IFNE, done);
+        callStatic(code, Names.FIELD_WRITERS, "isPlainWrite", "()Z");
+        code.visitJumpInsn(Opcodes.IFEQ, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitVarInsn(Opcodes.ALOAD, 1);
-        callStatic(code, owner, Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
+        load(code, Names.PLAIN_WRITER, "I");
+        callStatic(code, Names.FIELD_WRITERS, "writer", "(I)I");
+        code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.PLAIN_WRITER, "I");
+        setBitAndEnd(code, Names.PLAIN, done);
+    }
+
+    /** Begins a static method whose first parameter is the object, and loads that. */
+    private MethodVisitor beginBarrier(String name, String parameters) {
+        MethodVisitor code =
+                beginMethod(tracked.generatedMethodAccess(), name, "(" + ownerDescriptor + parameters + ")V");
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        return code;
+    }
+
+    private void setBitAndEnd(MethodVisitor code, String field, Label done) {
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        load(code, field, bits);
+        code.visitVarInsn(Opcodes.ILOAD, 1);
+        code.visitInsn(Opcodes.IOR);
+        code.visitFieldInsn(Opcodes.PUTFIELD, owner, field, bits);
         code.visitLabel(done);
-        code.visitFrame(Opcodes.F_APPEND, 1, new Object[] {Names.LOG}, 0, null);
-        endMethod(code, Opcodes.RETURN, 2, 2);
+        code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        endMethod(code, Opcodes.RETURN, 4, 3);
     }
 
     // ---- shared by all members

@@ -6,6 +6,8 @@ import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.Recorded;
 import dev.reknit.runtime.state.ArrayLog;
+import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.FieldWriters;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
@@ -13,6 +15,7 @@ import dev.reknit.runtime.state.OpenFieldLog;
 import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.collections.IterationOrder;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
@@ -25,6 +28,9 @@ final class Names {
     static final String ARRAYS = Type.getInternalName(ArrayLog.class);
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
+    static final String BIRTHS = Type.getInternalName(Births.class);
+    static final String USE_LOG = Type.getInternalName(UseLog.class);
+    static final String FIELD_WRITERS = Type.getInternalName(FieldWriters.class);
     static final String TRACKED = Type.getInternalName(Tracked.class);
     static final String TRACKED_DESCRIPTOR = Type.getDescriptor(Tracked.class);
     /**
@@ -43,6 +49,16 @@ final class Names {
 
     /** The field that tells in which scope the object's fields were last logged. */
     static final String STAMP = Marks.PREFIX + "stamp";
+
+    // The fields that FieldWriters describes. The second name is also that of the barrier outside of scopes.
+    static final String OWN = Marks.PREFIX + "own";
+    static final String PLAIN = Marks.PREFIX + "plain";
+    static final String PLAIN_WRITER = Marks.PREFIX + "writer";
+
+    // The constants that mark a class with use barriers, one that takes locks, and one that opens scopes.
+    static final String USES = Marks.PREFIX + "uses";
+    static final String LOCKS = Marks.PREFIX + "locks";
+    static final String SCOPES = Marks.PREFIX + "scopes";
 
     /** The field of the object's lock, and its accessors. */
     static final String LOCK = Marks.PREFIX + "lock";

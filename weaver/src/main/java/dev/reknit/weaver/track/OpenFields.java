@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -47,6 +48,34 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
                 && nest.find(owner) == null
                 && nest.declaring(owner, name, descriptor) == null
                 && field(owner, name).filter(State::has).isPresent();
+    }
+
+    /** Returns whether a field is not logged, and may be in a snapshot. */
+    boolean isCopied(String owner, String name, String descriptor) {
+        return !RawClassFile.isPlatform(owner)
+                && nest.declaring(owner, name, descriptor) == null
+                && field(owner, name).filter(State::has).isPresent();
+    }
+
+    /** Returns whether a field may keep a mutable object that was derived from the state, as a transient index does. */
+    boolean isCache(String owner, String name) {
+        return !RawClassFile.isPlatform(owner)
+                && field(owner, name).filter(this::isCache).isPresent();
+    }
+
+    /** Returns whether this is a class of the state that declares such a field. */
+    boolean hasCache() {
+        for (FieldModel each : type.fields()) {
+            if (isCache(each)) {
+                return nest.hasMark(type.name());
+            }
+        }
+        return false;
+    }
+
+    private boolean isCache(FieldModel field) {
+        return field.role() == FieldRole.TRANSIENT
+                && !FieldChoice.forTypeQueries(index).needsNoCopy(field.descriptor());
     }
 
     private Optional<FieldModel> field(String owner, String name) {

@@ -269,6 +269,7 @@ final class OutsideFieldAccess {
         boolean hasMark = type.method(Names.WROTE, "(L" + type.name() + ";Z)V").isPresent();
         boolean reportsReads = type.method(Names.MET, "(L" + type.name() + ";Ljava/lang/Object;)V")
                 .isPresent();
-        return NestChoice.describeFields(choice, type).asWoven(hasMark, reportsReads);
+        return NestChoice.describeFields(choice, type)
+                .asWoven(hasMark, reportsReads, type.field(Names.OWN).isPresent());
     }
 }

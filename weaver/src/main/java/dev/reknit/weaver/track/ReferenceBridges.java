@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.Label;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * code may keep. That bridge tells the runtime which collection the view writes to.
  */
 final class ReferenceBridges {
-    private static final int STACK = 5;
+    private static final int STACK = 6;
 
     private final ClassModel type;
     private final TouchRules rules;
@@ -77,7 +76,7 @@ final class ReferenceBridges {
                 if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                         && !isSerializable(arguments)
                         && arguments[1] instanceof Handle target
-                        && barriers(target) != null) {
+                        && (barriers(target) != null || use(target) != null)) {
                     replaced = arguments.clone();
                     replaced[1] = bridge(target, Type.getArgumentTypes(descriptor), line, /* registersView= */ false);
                 }
@@ -118,6 +117,13 @@ final class ReferenceBridges {
         return opcode == Opcodes.INVOKESPECIAL && !constructs(target)
                 ? null
                 : rules.of(opcode, target.getOwner(), target.getName(), target.getDesc());
+    }
+
+    private @Nullable UseRule use(Handle target) {
+        int opcode = opcode(target);
+        return opcode == Opcodes.INVOKESPECIAL && !constructs(target)
+                ? null
+                : rules.useOf(opcode, target.getOwner(), target.getName(), target.getDesc());
     }
 
     private static boolean constructs(Handle target) {
@@ -175,11 +181,21 @@ final class ReferenceBridges {
             code.visitVarInsn(each.getOpcode(Opcodes.ILOAD), slots);
             slots += each.getSize();
         }
-        TouchRules.Barrier[] barriers = Objects.requireNonNull(barriers(target));
-        int locals = new TouchBarriers(code, Barriers.Body.NO_LOG)
-                .before(opcode(target), target.getOwner(), target.getName(), target.getDesc(), barriers, slots);
+        TouchRules.Barrier[] barriers = barriers(target);
+        int locals = barriers == null
+                ? slots
+                : new TouchBarriers(code, Barriers.Body.NO_LOG)
+                        .before(opcode(target), target.getOwner(), target.getName(), target.getDesc(), barriers, slots);
+        UseRule use = use(target);
+        UseBarriers uses = new UseBarriers(code, Barriers.Body.NO_LOG, slots);
+        if (use != null) {
+            uses.before(use, opcode(target), target.getOwner(), target.getName(), target.getDesc());
+        }
         code.visitMethodInsn(
                 opcode(target), target.getOwner(), target.getName(), target.getDesc(), target.isInterface());
+        if (use != null) {
+            uses.after(use);
+        }
         if (bridge.registersView()) {
             code.visitInsn(Opcodes.DUP);
             code.visitVarInsn(Opcodes.ALOAD, 0);
@@ -187,7 +203,7 @@ final class ReferenceBridges {
                     Opcodes.INVOKESTATIC, Names.TOUCH_LOG, "viewed", "(Ljava/lang/Object;Ljava/lang/Object;)V", false);
         }
         code.visitInsn(Type.getReturnType(bridge.descriptor()).getOpcode(Opcodes.IRETURN));
-        code.visitMaxs(slots + STACK, locals);
+        code.visitMaxs(slots + STACK, Math.max(locals, uses.localsNeeded()));
         code.visitEnd();
     }
 }

@@ -12,12 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the methods that need barriers, by a dry run that discards its output. */
 final class Scan extends ClassVisitor {
+
     private final ClassModel type;
     private final TrackedNest nest;
     private final Escapes escapes;
     private final OpenFields open;
     private final BiPredicate<String, String> checkpointed;
     private final Map<String, Found> methods = new HashMap<>();
+
+    boolean takesLocks;
+    boolean opensScopes;
 
     /**
      * What is known of a method with barriers.
@@ -57,13 +61,10 @@ final class Scan extends ClassVisitor {
             return null; // An initializer runs once, and is never rolled back.
         }
         boolean opens = checkpointed.test(name, descriptor);
-        Barriers barriers = new Barriers(
-                new MethodVisitor(api) {},
-                nest,
-                escapes,
-                open,
-                new Barriers.Body(
-                        type.version(), access, name, descriptor, Barriers.Body.NO_LOG, /* locals= */ 0, opens));
+        Barriers.Body body = new Barriers.Body(
+                type.version(), access, name, descriptor, Barriers.Body.NO_LOG, /* locals= */ 0, opens);
+        LockBarriers locks = new LockBarriers(new MethodVisitor(api) {}, body);
+        Barriers barriers = new Barriers(locks, nest, escapes, open, body);
         return new MethodVisitor(api, barriers) {
             private int line = -1;
 
@@ -76,7 +77,10 @@ final class Scan extends ClassVisitor {
             @Override
             public void visitMaxs(int maxStack, int maxLocals) {
                 BarrierEmitter emitted = barriers.emitted();
-                if (emitted.hasBarriers()) {
+                takesLocks |= locks.takesLocks();
+                opensScopes |= opens;
+                if (emitted.hasBarriers()
+                        || (locks.takesLocks() && escapes.touches().reportsUses())) {
                     methods.put(
                             name + descriptor,
                             new Found(line, maxLocals, opens, emitted.writesArrays(), emitted.letsArraysOut()));

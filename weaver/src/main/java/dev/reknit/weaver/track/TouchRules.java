@@ -172,6 +172,30 @@ final class TouchRules {
         return hasAny(barriers) ? barriers : null;
     }
 
+    /** Returns whether the class gets {@link UseBarriers}: it is more than a user of another nest's fields. */
+    boolean reportsUses() {
+        return (enabled || !nest.members().isEmpty()) && (type.version() & 0xFFFF) >= Opcodes.V1_5;
+    }
+
+    /** Returns the use barriers of a call; null if it needs none. */
+    @Nullable
+    UseRule useOf(int opcode, String owner, String name, String descriptor) {
+        if (!reportsUses() || isHarmless(owner, name) || escapes.callsOwnNest(opcode, owner, name, descriptor)) {
+            return null;
+        }
+        if (owner.startsWith("java/") || owner.equals("sun/misc/Unsafe")) {
+            return UseRule.ofJdk(opcode, owner, name, descriptor);
+        }
+        ClassModel callee = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
+        if (callee != null
+                && (isRecordConstructorOrAccessor(callee, name, Type.getArgumentTypes(descriptor).length)
+                        || (name.equals("<init>") && host(callee).equals(host(type))))) {
+            return null;
+        }
+        return UseRule.ofOther(
+                opcode, owner, name, descriptor, callee != null && isForeignDefault(callee, name, descriptor));
+    }
+
     /** Returns whether any operand has a barrier. */
     static boolean hasAny(Barrier[] barriers) {
         for (Barrier each : barriers) {

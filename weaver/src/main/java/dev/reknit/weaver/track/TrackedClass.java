@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasMark whether its instances have a mark field; classes woven by the earliest versions have none
  * @param reportsReads whether it has the generated method that notifies the keeper of such a read; earlier versions
  *     omitted it from a class that has only collections
+ * @param numbersFields whether its barriers take the {@linkplain #bitOf bit} of the written field; those of earlier versions do not
  */
 public record TrackedClass(
         String name,
@@ -34,7 +35,8 @@ public record TrackedClass(
         Set<String> uncertain,
         Set<String> reachingUntracked,
         boolean hasMark,
-        boolean reportsReads) {
+        boolean reportsReads,
+        boolean numbersFields) {
 
     /** Describes a class that this version weaves. */
     TrackedClass(
@@ -54,7 +56,8 @@ public record TrackedClass(
                 uncertain,
                 reachingUntracked,
                 /* hasMark= */ true,
-                /* reportsReads= */ true);
+                /* reportsReads= */ true,
+                /* numbersFields= */ true);
     }
 
     /**
@@ -108,7 +111,7 @@ public record TrackedClass(
     }
 
     /** Returns this description for a class that an earlier build has woven. */
-    TrackedClass asWoven(boolean withMark, boolean withReadReports) {
+    TrackedClass asWoven(boolean withMark, boolean withReadReports, boolean withBits) {
         return new TrackedClass(
                 name,
                 trackedSuperclass,
@@ -118,7 +121,8 @@ public record TrackedClass(
                 uncertain,
                 reachingUntracked,
                 withMark,
-                withMark && withReadReports);
+                withMark && withReadReports,
+                withBits);
     }
 
     /** Returns whether a logged field is not final, so that its old value may have to be logged. */
@@ -129,5 +133,22 @@ public record TrackedClass(
     /** Whether there is a field that may be written after the object is constructed. */
     boolean hasNonFinalField() {
         return hasNonFinalLoggedField() || copied.stream().anyMatch(each -> !each.isFinal());
+    }
+
+    /**
+     * Returns the bit that stands for a logged non-final field. The fields that other nests can write come first, because
+     * a later build knows only of those that they are logged. Beyond 32 fields, the bits repeat.
+     */
+    int bitOf(FieldModel field) {
+        int before = 0;
+        boolean isPassed = false;
+        for (FieldModel each : logged) {
+            isPassed |= each.name().equals(field.name());
+            boolean isEarlier = FieldChoice.isPrivate(each) == FieldChoice.isPrivate(field)
+                    ? !isPassed
+                    : FieldChoice.isPrivate(field);
+            before += isEarlier && !each.isFinal() ? 1 : 0;
+        }
+        return 1 << before;
     }
 }

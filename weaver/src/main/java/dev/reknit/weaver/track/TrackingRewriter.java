@@ -255,6 +255,9 @@ public final class TrackingRewriter extends ClassVisitor {
             // Tells the runtime that this class reports the objects that it passes to code without barriers.
             addConstant(Opcodes.ACC_SYNTHETIC, Marks.TOUCHES, "Z", 1);
         }
+        addMarker(Names.USES, escapes.touches().reportsUses());
+        addMarker(Names.LOCKS, scan.takesLocks);
+        addMarker(Names.SCOPES, scan.opensScopes);
         if (tracked != null) {
             new Members(cv, type, tracked).write();
         }
@@ -270,6 +273,12 @@ public final class TrackingRewriter extends ClassVisitor {
             addConstant(0, "serialVersionUID", "J", serialVersion);
         }
         super.visitEnd();
+    }
+
+    private void addMarker(String name, boolean applies) {
+        if (applies && !type.isInterface()) {
+            addConstant(Opcodes.ACC_SYNTHETIC, name, "Z", 1);
+        }
     }
 
     private void addConstant(int access, String name, String descriptor, Object value) {
@@ -335,7 +344,7 @@ public final class TrackingRewriter extends ClassVisitor {
             int localsWithLog = found.locals() + 1;
             Barriers.Body body = new Barriers.Body(
                     type.version(), access, name, descriptor, log, localsWithLog, found.checkpointed());
-            return new ScopedBody(new Barriers(code, nest, escapes, openFields, body), log);
+            return new ScopedBody(new Barriers(new LockBarriers(code, body), nest, escapes, openFields, body), log);
         }
     }
 }

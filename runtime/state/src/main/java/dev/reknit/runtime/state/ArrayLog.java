@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import java.lang.reflect.Array;
+import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +31,19 @@ public final class ArrayLog {
     /** A range of up to this many elements is always logged element by element. */
     private static final int MAX_SHORT_RANGE = 4;
 
+    private static final int ANY_INDEX = -1;
+
     private ArrayLog() {}
 
     // ---- barriers
 
     /** Called before {@code array[index] = ...}, for any element type. */
     public static void write(@Nullable Object array, int index, UndoLog log) {
-        if (array == null || log.arrays().isSaved(array, log.scopeEpoch())) {
+        if (array == null) {
+            return;
+        }
+        if (log.arrays().isSaved(array, log.scopeEpoch())) {
+            log.arrays().wrote(array, index);
             return;
         }
         int length = Array.getLength(array);
@@ -44,11 +51,16 @@ public final class ArrayLog {
             return;
         }
         save(array, index, log, log.arrays().beforeElementWrite(array, length, log.scopeEpoch()));
+        log.arrays().wrote(array, index);
     }
 
     /** Called before {@code System.arraycopy} or a similar method writes to a range. */
     public static void write(@Nullable Object array, int from, int count, UndoLog log) {
-        if (array == null || !array.getClass().isArray() || log.arrays().isSaved(array, log.scopeEpoch())) {
+        if (array == null || !array.getClass().isArray()) {
+            return;
+        }
+        if (log.arrays().isSaved(array, log.scopeEpoch())) {
+            log.arrays().wrote(array, ANY_INDEX);
             return;
         }
         int length = Array.getLength(array);
@@ -69,6 +81,14 @@ public final class ArrayLog {
 
     /** Called before unwoven code may write to the array or to its elements. */
     public static void all(@Nullable Object array, UndoLog log) {
+        reading(array, log);
+        if (array != null && log.arrays().isLogged(array)) {
+            log.arrays().wrote(array, ANY_INDEX);
+        }
+    }
+
+    /** Called before a stream reads the array. It logs as {@link #all(Object, UndoLog)} does, since stored hashes include that entry. */
+    public static void reading(@Nullable Object array, UndoLog log) {
         if (array == null || !array.getClass().isArray() || Array.getLength(array) == 0) {
             return;
         }
@@ -193,6 +213,12 @@ public final class ArrayLog {
         }
     }
 
+    static boolean differs(Object array, Object before) {
+        return array instanceof Object[] references
+                ? !Reverts.isSubsequence(references, (Object[]) before)
+                : !Objects.deepEquals(array, before);
+    }
+
     private static boolean differsAt(Object array, Object before, int index) {
         if (array instanceof Object[] references) {
             return references[index] != ((Object[]) before)[index];
@@ -287,6 +313,11 @@ public final class ArrayLog {
 
     private static final class ElementUndo extends ArrayUndo {
         @Override
+        protected @Nullable Object location(UndoLog log) {
+            return log.takeNumber();
+        }
+
+        @Override
         protected void undo(UndoLog log) {
             int index = (int) log.takeNumber();
             Object array = Objects.requireNonNull(log.takeReference());
@@ -320,6 +351,21 @@ public final class ArrayLog {
         protected void undo(UndoLog log) {
             Object array = Objects.requireNonNull(log.takeReference());
             Object copy = Objects.requireNonNull(log.takeReference());
+            BitSet own = log.arrays().writtenElements(array);
+            if (own != null && !UseLog.mayHaveWrittenView(log)) {
+                for (int from = own.nextSetBit(0); from >= 0; ) {
+                    int to = own.nextClearBit(from);
+                    int count = Math.min(to, Array.getLength(copy)) - from;
+                    if (count > 0) {
+                        System.arraycopy(copy, from, array, from, count);
+                    }
+                    from = own.nextSetBit(to);
+                }
+                // Any remaining difference is the write of another thread, unless other code has an alias.
+                if (!differs(array, copy) || !log.uses.writtenUnseen().contains(array)) {
+                    return;
+                }
+            }
             System.arraycopy(copy, 0, array, 0, Array.getLength(copy));
         }
 

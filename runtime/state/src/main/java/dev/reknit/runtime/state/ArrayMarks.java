@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
+import java.lang.reflect.Array;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +52,27 @@ final class ArrayMarks {
 
     private long lastCopiedEpoch;
 
+    private @Nullable Written lastWritten;
+
     private int entryCount;
 
     ArrayMarks(UndoLog log) {
         this.log = log;
+    }
+
+    /** The elements of an array that the outermost call has written since the first full copy. */
+    private static final class Written {
+        /** Null before the first copy. */
+        long @Nullable [] bits;
+
+        /** Whether code without barriers has received the array. */
+        boolean isUnknown;
+
+        void add(int index) {
+            if (bits != null && index >>> 6 < bits.length) {
+                bits[index >>> 6] |= 1L << index;
+            }
+        }
     }
 
     /** How much of one array one scope has logged. */
@@ -76,8 +95,11 @@ final class ArrayMarks {
         /** The epoch in which the array and its elements were passed to unwoven code, or 0. */
         long exposedIn;
 
+        final Written written;
+
         Usage(long epoch, int budget, @Nullable Usage outer) {
             this.epoch = epoch;
+            this.written = outer == null ? new Written() : outer.written;
             this.budget = budget;
             this.outer = outer;
         }
@@ -137,6 +159,7 @@ final class ArrayMarks {
         if (usage.isCopied()) {
             log.interim().writtenAgain(array); // No entry shows this write, but a nested journaled call may need it.
             cacheLastCopied(array, epoch);
+            lastWritten = usage.written;
             return Save.NOTHING;
         }
         entryCount++;
@@ -146,8 +169,13 @@ final class ArrayMarks {
     /** Notes that the log now has a full copy of the array. */
     void copied(Object array) {
         Usage usage = Objects.requireNonNull(usages.get(array));
+        if (usage.written.bits == null) {
+            usage.written.bits = new long[(Array.getLength(array) >>> 6) + 1];
+            log.uses.activate();
+        }
         usage.copiedIn = log.scopeEpoch();
         cacheLastCopied(array, usage.epoch);
+        lastWritten = usage.written;
     }
 
     private void cacheLastCopied(Object array, long epoch) {
@@ -158,6 +186,9 @@ final class ArrayMarks {
     /** Disables the fast path for the next write, even if its array is saved. */
     void forgetLast() {
         lastCopied = null;
+        if (lastWritten != null) {
+            lastWritten = null;
+        }
     }
 
     /** Returns the array's usage in a scope, creating it if needed. Discards the usages of scopes that have ended. */
@@ -171,6 +202,28 @@ final class ArrayMarks {
         }
         usages.put(array, usage);
         return usage;
+    }
+
+    /** Notes the write of an element that is saved. A negative index stands for any element. */
+    void wrote(Object array, int index) {
+        Written written = array == lastCopied && lastWritten != null
+                ? lastWritten
+                : Objects.requireNonNull(usages.get(array)).written;
+        written.isUnknown |= index < 0;
+        written.add(index);
+    }
+
+    /** Returns the elements that the call has written since it first copied the array; null if it may have written any. */
+    @Nullable
+    BitSet writtenElements(Object array) {
+        Usage usage = usages.get(array);
+        return usage == null || usage.written.isUnknown || usage.written.bits == null
+                ? null
+                : BitSet.valueOf(usage.written.bits);
+    }
+
+    boolean isLogged(Object array) {
+        return usages.containsKey(array);
     }
 
     // ---- arrays that are passed to unwoven code

@@ -5,6 +5,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * queued in turn.
  */
 final class Capture implements Codec.References {
+    private static final int MAX_READS = 100;
+
     private final CaptureLayouts layouts;
     private final Set<Object> seen;
     /** The objects that are queued to be saved. */
@@ -39,6 +42,12 @@ final class Capture implements Codec.References {
 
     /** Whether the root is a durable object, whose state excludes a container's beans. */
     private boolean isRootDurable;
+
+    /** Whether a saved object is written for several threads, or has calls of its own that this thread does not exclude. */
+    boolean isConcurrent;
+
+    /** Whether a service in a field of the receiver counts too. Those of a durable object are not state. */
+    boolean watchesServices;
 
     // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
 
@@ -124,7 +133,7 @@ final class Capture implements Codec.References {
         }
         S contents;
         try {
-            contents = codec.read(object);
+            contents = read(codec, object);
         } catch (Exception | LinkageError failure) {
             String reason = "reading " + object.getClass().getName() + " threw " + failure;
             if (!found.optional()) {
@@ -137,6 +146,10 @@ final class Capture implements Codec.References {
             throw new IllegalStateException(impossible);
         }
         saved.add(new Saved<>(codec, object, contents, found.place()));
+        ThreadTraits traits = ThreadTraits.of(object.getClass());
+        isConcurrent |= traits.isConcurrent()
+                || (watchesServices && traits.mayBeService() && isInReceiver(found.place()))
+                || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
         int size = LargeCopies.size(object);
         if (size > (largest == null ? 0 : largest.elements())) {
             largest = new LargeCopies.Copy(object, found.place(), size);
@@ -144,6 +157,25 @@ final class Capture implements Codec.References {
         referrerPath = found.place();
         referrerIsOptional = found.optional() || isTransient;
         codec.references(contents, this);
+    }
+
+    private boolean isInReceiver(ObjectPath place) {
+        ObjectPath owner = place.owner();
+        return owner == null || (reachedFrom == null && owner.owner() == null);
+    }
+
+    /** Tries again if another thread changes a collection at this moment, under a lock that only its owner knows. */
+    private static <T, S> S read(Codec<T, S> codec, T object) throws Throwable {
+        for (int tries = 1; ; tries++) {
+            try {
+                return codec.read(object);
+            } catch (ConcurrentModificationException changing) {
+                if (tries == MAX_READS) {
+                    throw changing;
+                }
+                Thread.yield();
+            }
+        }
     }
 
     @Override

@@ -18,6 +18,10 @@ final class CaptureLayouts {
 
     private final MethodHandles.Lookup woven;
     private final boolean isAtomic;
+
+    /** Whether the woven class has {@linkplain UseLog use barriers}. */
+    final boolean hasUseBarriers;
+
     private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
     private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
 
@@ -34,6 +38,7 @@ final class CaptureLayouts {
     CaptureLayouts(MethodHandles.Lookup woven, boolean isAtomic) {
         this.woven = woven;
         this.isAtomic = isAtomic;
+        this.hasUseBarriers = Separation.IS_ON && ThreadTraits.isMarked(woven.lookupClass());
     }
 
     private static ClassValue<CaptureLayout> cache(Function<Class<?>, CaptureLayout> how) {
@@ -82,7 +87,7 @@ final class CaptureLayouts {
     /** Returns the layout of an application class: its fields, and the contents of the JDK class that it extends. */
     private CaptureLayout layoutOfFields(Class<?> type) {
         try {
-            return collectCodecs(type);
+            return CacheCodec.covers(type) ? new CaptureLayout(List.of(new CacheCodec()), null) : collectCodecs(type);
         } catch (LinkageError missing) {
             return CaptureLayout.refused("whose fields cannot be read: " + missing);
         }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,11 @@ abstract class Codec<T, S> {
      *     promise may differ
      */
     abstract boolean holds(T object, S saved, boolean wasRestored) throws Throwable;
+
+    /** Like {@link #holds}, but does not test whether a hash table still finds its keys. */
+    boolean matches(T object, S saved) throws Throwable {
+        return holds(object, saved, /* wasRestored= */ true);
+    }
 
     /** Restores the contents, or as much of them as possible if an exception occurs. */
     abstract void write(T object, S saved) throws Throwable;
@@ -45,6 +51,27 @@ abstract class Codec<T, S> {
 
     /** Receives the objects that saved contents refer to. */
     interface References {
+        /** Returns a receiver that passes on each reference. */
+        static References to(Consumer<@Nullable Object> targets) {
+            return new References() {
+                @Override
+                public void field(@Nullable Object target, String name) {
+                    targets.accept(target);
+                }
+
+                @Override
+                public void element(@Nullable Object target, int index) {
+                    targets.accept(target);
+                }
+
+                @Override
+                public void entry(@Nullable Object key, @Nullable Object value) {
+                    targets.accept(key);
+                    targets.accept(value);
+                }
+            };
+        }
+
         /** Receives the value of a field. */
         void field(@Nullable Object target, String name);
 

@@ -1,9 +1,14 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +31,17 @@ public final class CopyRules {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return isShared(type);
+        }
+    };
+
+    private static final ClassValue<Boolean> OF_VALUES = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return isRecordOfValues(type, new HashSet<>());
+            } catch (LinkageError missing) {
+                return false;
+            }
         }
     };
 
@@ -115,5 +131,22 @@ public final class CopyRules {
     /** Returns whether a declared type determines how its instances are treated: it is final, or an enum. */
     private static boolean isFinalOrEnum(Class<?> type) {
         return Modifier.isFinal(type.getModifiers()) || Enum.class.isAssignableFrom(type);
+    }
+
+    /** Returns whether an object is a record of values, including BigDecimal, BigInteger and other such records. */
+    @Internal
+    public static boolean isRecordOfValues(Object object) {
+        return OF_VALUES.get(object.getClass());
+    }
+
+    private static boolean isRecordOfValues(Class<?> type, Set<Class<?>> seen) {
+        return type.isRecord()
+                && (!seen.add(type) // A type that recurs is decided by its first occurrence.
+                        || Arrays.stream(type.getRecordComponents())
+                                .map(RecordComponent::getType)
+                                .allMatch(each -> each == BigDecimal.class
+                                        || each == BigInteger.class
+                                        || isValueType(each)
+                                        || isRecordOfValues(each, seen)));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,7 @@ abstract class CopyingScope extends Scope {
             Capture capture = newCapture(plan);
             capture.root(self);
             runAndLog(capture);
+            log.uses.readWithoutBarrier(self);
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
@@ -91,6 +93,7 @@ abstract class CopyingScope extends Scope {
                 Capture capture = newCapture(plan);
                 capture.root(argument, plan.parameter(i));
                 runAndLog(capture);
+                log.uses.readWithoutBarrier(argument);
             }
         }
     }
@@ -160,13 +163,22 @@ abstract class CopyingScope extends Scope {
 
     /** Copies an accessed object and its contents, once per scope. */
     void copy(Object object) {
+        copy(object, null);
+    }
+
+    /** Like {@link #copy(Object)}, given the object from which it was read, if that is known. */
+    void copy(Object object, @Nullable Object holder) {
         if (hasCopied(object)) {
             log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
         } else if (!isExemptFromCopy(object)) {
             StateParts.usedUnderLock(object);
             Capture capture = newCapture(Objects.requireNonNull(plan));
             capture.reached(object, receiver());
+            capture.isConcurrent = isOpenToOtherThreads(opening ? receiver() : holder);
             runAndLog(capture);
+        }
+        if (!opening || !hasUseBarriers()) {
+            log.uses.read(object, hasUseBarriers());
         }
     }
 
@@ -178,6 +190,25 @@ abstract class CopyingScope extends Scope {
         return opening ? Libraries.isCopiedOnUse(object, listener()) : object instanceof Iterator;
     }
 
+    /** Returns whether other threads may change the untracked objects in a holder during this call. */
+    private boolean isOpenToOtherThreads(@Nullable Object holder) {
+        if (holder == null || !hasUseBarriers()) {
+            return false;
+        }
+        ThreadTraits traits = ThreadTraits.of(holder.getClass());
+        if (holder == receiver()) {
+            return traits.isConcurrent() && !Thread.holdsLock(holder);
+        }
+        boolean isConcurrent =
+                holder instanceof TrackedCollection ? holder instanceof ConcurrentMap : traits.isConcurrent();
+        return isConcurrent
+                || (traits.hasCalls() && !InstanceLock.of(holder).isHeldByCurrentThread())
+                || Keeper.isForeign(holder, log);
+    }
+
+    /** Returns whether the body of this scope reports what it lets other code write. */
+    abstract boolean hasUseBarriers();
+
     boolean hasCopied(Object object) {
         return copied != null && copied.contains(object);
     }
@@ -188,7 +219,9 @@ abstract class CopyingScope extends Scope {
             seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
             copied = seen;
         }
-        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
+        Capture capture = new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
+        capture.watchesServices = opening && !InstanceLock.isDurable(receiver());
+        return capture;
     }
 
     private void runAndLog(Capture capture) {
@@ -196,6 +229,10 @@ abstract class CopyingScope extends Scope {
         capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
         if (!snapshot.isEmpty()) {
             logSnapshot(snapshot);
+            // A replay must roll back as the original call has, which may have been that of an earlier release.
+            if (capture.isConcurrent && hasUseBarriers() && !log.touches().isInReplayableCall()) {
+                log.uses.watch(snapshot);
+            }
         }
     }
 

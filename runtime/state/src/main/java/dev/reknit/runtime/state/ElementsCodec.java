@@ -117,6 +117,12 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         };
     }
 
+    @Override
+    boolean matches(T object, @Nullable Object[] saved) {
+        @Nullable Object[] now = get.apply(object);
+        return now.length == saved.length && sameSequence(now, saved);
+    }
+
     private static boolean sameSequence(@Nullable Object[] one, @Nullable Object[] other) {
         for (int i = 0; i < one.length; i++) {
             if (one[i] != other[i]) {

@@ -157,6 +157,16 @@ abstract class EntryStack {
         return numbers[--numberCursor];
     }
 
+    /** Returns the value that {@link #takeNumber} will read. */
+    final long peekNumber() {
+        return numbers[numberCursor - 1];
+    }
+
+    /** Returns the value that {@link #takeReference} will read. */
+    final @Nullable Object peekReference() {
+        return references[referenceCursor - 1];
+    }
+
     /** Returns the number that was read last. Just after {@link #read}, that is the start of the entry. */
     final long lastTakenNumber() {
         return numbers[numberCursor];

@@ -41,7 +41,7 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         HeapReserve.beginRollback();
         try {
             List<RestoreFailure> failures = new ArrayList<>(0);
-            scope.undo(failures, handsOver);
+            Separation.rollBack(scope, failures, handsOver);
             if (isPendingIn(scope)) {
                 cause = null;
             }

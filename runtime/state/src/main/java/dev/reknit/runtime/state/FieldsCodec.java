@@ -52,6 +52,9 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
 
     private final boolean isTransient;
 
+    /** A codec for each field; null until needed. A race creates an equivalent list. */
+    private @Nullable List<FieldsCodec> single;
+
     private FieldsCodec(Slot[] slots, boolean isTransient) {
         this.isTransient = isTransient;
         this.slots = slots;
@@ -136,5 +139,31 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
                 to.field(saved[i], slots[i].name());
             }
         }
+    }
+
+    List<FieldsCodec> single() {
+        List<FieldsCodec> known = single;
+        if (known == null) {
+            known = Arrays.stream(slots)
+                    .map(each -> new FieldsCodec(new Slot[] {each}, isTransient))
+                    .toList();
+            single = known;
+        }
+        return known;
+    }
+
+    /** Returns whether this codec's first field is the one that {@link UseLog#writing} names. */
+    boolean isOf(String assignment) {
+        return assignment.length() == slots[0].name().length() + 1 && assignment.endsWith(slots[0].name());
+    }
+
+    /** Returns whether each field that differs was null, as after a lazy initialization. */
+    boolean isOnlyInitialized(@Nullable Object[] before, @Nullable Object[] now) {
+        for (int i = 0; i < slots.length; i++) {
+            if (before[i] != null && slots[i].differ(now[i], before[i])) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -19,11 +19,16 @@ final class FieldsUndo extends Undo {
 
     @Override
     protected void undo(UndoLog log) {
-        long stamp = log.takeNumber();
-        int level = (int) log.takeNumber();
-        Tracked object = (Tracked) Objects.requireNonNull(log.takeReference());
-        // A stamp of another thread is not restored, because that thread's log entry may no longer exist.
-        object.reknit$undo(level, log.epochs().isOwn(stamp) ? stamp : 0, log);
+        Tracked overwritten = log.fieldWriters.undo(/* inspects= */ false);
+        if (overwritten != null) {
+            log.rollback().conflict(overwritten, null);
+        }
+    }
+
+    @Override
+    protected Object location(UndoLog log) {
+        log.takeNumber(); // The stamp, which follows the level.
+        return log.takeNumber();
     }
 
     @Override

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * <p><b>Not covered:</b>
  *
  * <ul>
- *   <li>Threads that change the objects outside a checkpointed method of the same object.
+ *   <li>Threads that change the objects meanwhile. {@link CopySeparation} leaves such objects out.
  *   <li>Objects that are reachable only through a lambda, a proxy, a weak reference or an excluded field.
  *   <li>Irreversible effects, such as bytes sent.
  *   <li>Iterators and sublists of a collection that had to be written: they throw
@@ -69,9 +69,16 @@ final class GraphSnapshot extends Several {
     private final List<Unsaved> unsaved;
     private final int objects;
 
+    /** All contents, with those of one object next to each other. */
+    private final List<Saved<?, ?>> all;
+
+    /** The time at which {@link CallUses} began to watch the objects; 0 if it does not. */
+    long watchedAt;
+
     GraphSnapshot(List<Saved<?, ?>> inOrderOfDiscovery, List<Unsaved> unsaved, int objects) {
         this.unsaved = unsaved;
         this.objects = objects;
+        this.all = inOrderOfDiscovery;
         for (Saved<?, ?> each : inOrderOfDiscovery) {
             (each.dependsOnOthers() ? dependent : independent).add(each);
         }
@@ -83,6 +90,29 @@ final class GraphSnapshot extends Several {
     public void forEach(Consumer<Object> to) {
         independent.forEach(each -> to.accept(each.object()));
         dependent.forEach(each -> to.accept(each.object()));
+    }
+
+    /** Enumerates the contents of each object. */
+    void forEachCopy(Consumer<List<Saved<?, ?>>> to) {
+        int from = 0;
+        for (int i = 1; i <= all.size(); i++) {
+            if (i == all.size() || all.get(i).object() != all.get(from).object()) {
+                to.accept(all.size() == 1 ? all : all.subList(from, i));
+                from = i;
+            }
+        }
+    }
+
+    /** Returns this snapshot without some objects. */
+    GraphSnapshot without(Set<Object> left) {
+        return left.isEmpty()
+                ? this
+                : new GraphSnapshot(
+                        all.stream()
+                                .filter(each -> !left.contains(each.object()))
+                                .toList(),
+                        unsaved,
+                        objects);
     }
 
     /** Compares outside of any scope, because a comparison may run application code. */
@@ -131,10 +161,7 @@ final class GraphSnapshot extends Several {
      * copies are out of date: the collections are left out, and the others are copied again.
      */
     GraphSnapshot withoutLogged() {
-        List<Saved<?, ?>> contents = new ArrayList<>(independent);
-        contents.addAll(dependent);
-        // The constructor expects the order of discovery, and reverses the dependent contents again.
-        Collections.reverse(contents.subList(independent.size(), contents.size()));
+        List<Saved<?, ?>> contents = new ArrayList<>(all);
         boolean differs = contents.removeIf(each -> each.object() instanceof TrackedCollection);
         for (int i = 0; i < contents.size(); i++) {
             Object object = contents.get(i).object();
@@ -143,7 +170,9 @@ final class GraphSnapshot extends Several {
                 differs = true;
             }
         }
-        return differs ? new GraphSnapshot(contents, unsaved, contents.size()) : this;
+        GraphSnapshot inherited = differs ? new GraphSnapshot(contents, unsaved, contents.size()) : this;
+        inherited.watchedAt = watchedAt;
+        return inherited;
     }
 
     /** Returns whether the set contains every object of this snapshot. */

@@ -406,6 +406,12 @@ public abstract class HeldLocks {
         locks.forEach(to);
     }
 
+    final void recordWrites(UndoLog log) {
+        for (int i = 0; i < locks.size(); i++) {
+            locks.get(i).recordWrites(log);
+        }
+    }
+
     final int lockCount() {
         return locks.size();
     }

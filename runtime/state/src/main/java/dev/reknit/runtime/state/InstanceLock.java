@@ -97,6 +97,9 @@ public final class InstanceLock extends ReentrantLock {
      */
     private transient @Nullable Residence residence;
 
+    /** Null until a call has released this lock, or another lock of the object, before its caller has ended. */
+    private transient volatile @Nullable WriteHistory history;
+
     private InstanceLock() {}
 
     // ---- finding the lock of an object
@@ -221,6 +224,25 @@ public final class InstanceLock extends ReentrantLock {
         int remainingHolds = isRetained ? 1 : heldBefore;
         while (getHoldCount() > remainingHolds) {
             unlock();
+        }
+    }
+
+    WriteHistory history() {
+        WriteHistory known = history;
+        return known != null ? known : createHistory();
+    }
+
+    private synchronized WriteHistory createHistory() {
+        WriteHistory known = Objects.requireNonNullElse(history, new WriteHistory());
+        history = known;
+        return known;
+    }
+
+    /** Records the writes of an outermost call for the rollbacks of other threads. The caller holds the lock. */
+    void recordWrites(UndoLog log) {
+        WriteHistory known = history;
+        if (known != null) {
+            known.record(log, /* from= */ 0);
         }
     }
 
@@ -500,6 +522,7 @@ public final class InstanceLock extends ReentrantLock {
     /** Replaces the listener; null removes it. The caller holds the lock. */
     public void listener(@Nullable CommitListener listener) {
         commitListener = listener;
+        UndoLog.constructed(this);
     }
 
     /** Returns the change tracker of the object's state, or null. */

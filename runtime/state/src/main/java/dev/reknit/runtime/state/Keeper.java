@@ -576,6 +576,10 @@ public abstract class Keeper {
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
+    static boolean hasNumber(Marked object) {
+        return (object.reknit$mark() & NUMBER_MASK) != 0;
+    }
+
     /** Returns whether an object may have sharers. */
     public static boolean isShared(Marked object) {
         return has(object.reknit$mark(), SHARED);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockWait {
     /** Serializes the searches for cycles, so that only one call of a cycle is rejected on arrival. */
-    private static final Object CYCLE_SEARCH_LOCK = new Object();
+    static final Object CYCLE_SEARCH_LOCK = new Object();
 
     /** The delay before the first deadlock check. It doubles after each check. */
     private static final long FIRST_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>unit</i> is a transaction, and {@code log.mark()} is the position of the log's end.
  */
 final class LogScope extends CopyingScope {
-    /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
-    private static final int MAX_SCAN_RATIO = 4;
 
     // ---- the call; set when the scope opens
 
@@ -78,6 +77,8 @@ final class LogScope extends CopyingScope {
 
     private int startPosition;
     private int arrayEntriesBefore;
+    int sectionsBefore;
+    int heldLocksBefore;
 
     /** The id of the enclosing scope, and the mark that new objects get there. The log resumes both on closing. */
     private long outerEpoch;
@@ -86,11 +87,7 @@ final class LogScope extends CopyingScope {
 
     // ---- collected from nested calls
 
-    /**
-     * The size, in references, of the nested scope's entries for objects that this scope had saved already. The log
-     * adds to it, and the nested scope takes it in {@link #dropRedundantIfWorthwhile}.
-     */
-    private int redundantReferences;
+    final RedundantEntries redundant = new RedundantEntries(this);
 
     /** The other receivers whose nested calls have left entries, for {@link TimedScopes}; null until needed. */
     private @Nullable OtherReceivers others;
@@ -130,8 +127,10 @@ final class LogScope extends CopyingScope {
         isInRedoRecord = false;
         isTimed = plan.timedMethod() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         startPosition = log.mark();
+        sectionsBefore = log.sections.count();
+        heldLocksBefore = log.sections.heldCount();
         arrayEntriesBefore = log.arrays().entryCount();
-        redundantReferences = 0;
+
         copied = null;
     }
 
@@ -454,9 +453,12 @@ final class LogScope extends CopyingScope {
 
     /** Rolls back, attaches any restore failures to the exception, and publishes the event. */
     private void undoAndPublish(CheckpointPlan plan, @Nullable Throwable failure) {
+        if (failure != null) {
+            log.births.spareCarried(failure, this);
+        }
         List<RestoreFailure> failures = log.failedRollback.undo(this, /* handsOver= */ true);
         int restored = log.rollback().restored();
-        if (check != null) {
+        if (!RestoreFailure.reportConflicts(plan.site(), failures, failure) && check != null) {
             check.compare(plan, failure);
         }
         if (!failures.isEmpty() && failure != null) {
@@ -472,11 +474,11 @@ final class LogScope extends CopyingScope {
     }
 
     /**
-     * Rolls back; only {@link FailedRollback#undo} calls this method. Undoing removes the entries, so the tasks
+     * Rolls back; only {@link Separation#rollBack} calls this method. Undoing removes the entries, so the tasks
      * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
      * and the notifications of other objects' keepers. They run once the state is restored.
      */
-    void undo(List<RestoreFailure> failures, boolean handsOver) {
+    void undo(List<RestoreFailure> failures, boolean handsOver, @Nullable Separation separation) {
         // First, while the entries exist: collect the touches to restore, and prepare the tasks.
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> copiedObjects = copied;
@@ -486,11 +488,14 @@ final class LogScope extends CopyingScope {
         List<Runnable> keeperNotifications = Keeper.rollingBack(log, startPosition);
         int restored;
         try {
+            log.rollback().separation = separation;
             restored = log.undoTo(startPosition, failures, snapshots, touched);
         } finally {
             keeperNotifications.forEach(Runnable::run);
         }
         undone = true;
+
+        log.rollback().announceConflicts(log, lock);
         // Second, leave to the enclosing scope what its own rollback needs: touches, entries and snapshots. The touches
         // come first, so that the entries which are logged again count as newer.
         if (touches != null && depth > 0) {
@@ -498,7 +503,7 @@ final class LogScope extends CopyingScope {
         }
         log.rollback().runLogAgainTasks();
         if (depth > 0) {
-            log.scope(depth - 1).redundantReferences = 0; // The entries that it counted are gone.
+            log.scope(depth - 1).redundant.nestedRolledBack();
             if (copiedObjects != null && handsOver) {
                 handOverRestored(snapshots, copiedObjects);
             }
@@ -578,9 +583,11 @@ final class LogScope extends CopyingScope {
         if (held != null) {
             notifyListeners(held);
         }
+        log.sections.ending(this, held);
         if (depth > 0 && !undone) {
             handOver();
         }
+
         if (followsJournaledCall) {
             log.interim().ended(this, /* hasSucceeded= */ !undone);
         }
@@ -593,6 +600,7 @@ final class LogScope extends CopyingScope {
                 caches.end(outer.caches());
             }
             compensations.end(outer.compensations);
+            log.sections.limitPositions();
         }
     }
 
@@ -640,27 +648,9 @@ final class LogScope extends CopyingScope {
         }
         Set<Object> copiedObjects = copied;
         boolean hasCopies = copiedObjects != null || log.arrays().entryCount() != arrayEntriesBefore;
-        dropRedundantIfWorthwhile(outer, hasCopies);
+        redundant.handOver(outer, hasCopies);
         if (copiedObjects != null) {
             outer.addCopied(copiedObjects);
-        }
-    }
-
-    /**
-     * Drops the entries that the enclosing scope makes redundant. If there are too few for the cost of the scan, they
-     * stay until that scope ends; this keeps a deep recursion from taking quadratic time. The decision depends only on
-     * this scope, so it is the same at any depth of nesting.
-     *
-     * @param hasCopies whether the scope has copies or array entries, whose redundancy is not counted
-     */
-    private void dropRedundantIfWorthwhile(LogScope outer, boolean hasCopies) {
-        int redundant = outer.redundantReferences;
-        outer.redundantReferences = 0;
-        if (hasCopies || (redundant > 0 && (long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition)) {
-            log.dropRedundant(startPosition, this);
-        } else if (depth > 1) {
-            // The entries now belong to the enclosing scope, which will take the count from the scope around it.
-            log.scope(depth - 2).redundantReferences += redundant;
         }
     }
 
@@ -679,6 +669,7 @@ final class LogScope extends CopyingScope {
         lock = null;
         copied = null;
         wrappers = null;
+        redundant.clear();
         if (others != null) {
             others.clear();
         }
@@ -707,6 +698,17 @@ final class LogScope extends CopyingScope {
     @Nullable
     CheckpointPlan plan() {
         return plan;
+    }
+
+    /** A scope without a receiver that is not that of a static method only wraps other code, as in a joined transaction. */
+    @Override
+    boolean hasUseBarriers() {
+        if (savepoint != null) {
+            return log.scope(depth - 1).hasUseBarriers();
+        }
+        return plan != null
+                && plan.layouts().hasUseBarriers
+                && (self != null || Modifier.isStatic(plan.method().method().getModifiers()));
     }
 
     boolean isOf(Keeper keeper) {
@@ -759,11 +761,6 @@ final class LogScope extends CopyingScope {
 
     boolean isInRedoRecord() {
         return isInRedoRecord;
-    }
-
-    /** Notes that a nested scope has added a redundant entry with this many references. */
-    void savedAgain(int references) {
-        redundantReferences += references;
     }
 
     long outerEpoch() {

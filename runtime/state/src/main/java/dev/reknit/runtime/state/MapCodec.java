@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -8,7 +9,22 @@ import org.jspecify.annotations.Nullable;
 /** The codec for maps of all kinds. */
 final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapCodec.Entries> {
     /** Keys and values, in the order of iteration. */
-    record Entries(@Nullable Object[] keys, @Nullable Object[] values) {}
+    record Entries(@Nullable Object[] keys, @Nullable Object[] values) {
+        static Entries of(Object key, @Nullable Object value) {
+            return new Entries(new Object[] {key}, new @Nullable Object[] {value});
+        }
+
+        /** Returns the entries of a concurrent map, where a null value means that the key is absent. */
+        Map<Object, Object> toMap() {
+            Map<Object, Object> map = new HashMap<>();
+            for (int i = 0; i < keys.length; i++) {
+                if (values[i] != null) {
+                    map.put(keys[i], values[i]);
+                }
+            }
+            return map;
+        }
+    }
 
     private final boolean writable;
 
@@ -59,6 +75,12 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
         // After it was refilled, a hash table may iterate in a different order.
         boolean same = inOrder || ((wasRestored || !writable) && sameEntries(map, saved));
         return same && (!writable || Refill.allFound(saved.keys(), map::containsKey));
+    }
+
+    /** Ignores the order too, which a mere read changes in a map with access order. */
+    @Override
+    boolean matches(Map<@Nullable Object, @Nullable Object> map, Entries saved) {
+        return view().holds(map, saved, /* wasRestored= */ true);
     }
 
     private static boolean sameEntries(Map<@Nullable Object, @Nullable Object> map, Entries saved) {

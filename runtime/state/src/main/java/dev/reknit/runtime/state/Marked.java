@@ -17,4 +17,9 @@ public interface Marked {
 
     /** Sets the mark. */
     void reknit$mark(long mark);
+
+    /** Returns the {@linkplain Births birth} of an object that a call has created; otherwise a lower value. */
+    default long reknit$birth() {
+        return 0;
+    }
 }

@@ -15,6 +15,9 @@ public final class OpenFieldLog {
 
     /** Copies an object before one of its unlogged fields is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
+        if (object instanceof Marked marked && !Births.logs(marked, log)) {
+            return;
+        }
         reading(object, object, log); // Copies the object itself, if it has a mark.
         log.touches().touchUnlocked(object, /* unwraps= */ false); // An unwoven part has no mark.
     }
@@ -30,7 +33,7 @@ public final class OpenFieldLog {
     /** Copies an untracked value that was read from an unlogged field within a scope. */
     public static void reading(@Nullable Object holder, @Nullable Object value, UndoLog log) {
         if (holder instanceof Marked marked && marked.reknit$mark() != 0) {
-            UndoLog.reach(value, log);
+            UndoLog.reach(holder, value, log);
         }
     }
 

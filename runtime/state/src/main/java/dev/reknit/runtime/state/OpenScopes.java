@@ -88,7 +88,12 @@ final class OpenScopes {
      * same objects as in earlier releases, even needlessly, because the hash that checks its replay depends on them.
      */
     boolean mayBeReplayed() {
-        for (int i = 0; i < depth(); i++) {
+        return mayBeReplayed(depth);
+    }
+
+    /** Like {@link #mayBeReplayed()}, for this many outer scopes. */
+    boolean mayBeReplayed(int count) {
+        for (int i = 0; i < count; i++) {
             CommitListener listener = at(i).listener();
             StateParts parts = listener == null ? null : listener.parts();
             if (listener != null && (parts == null || parts.replaysCalls())) {

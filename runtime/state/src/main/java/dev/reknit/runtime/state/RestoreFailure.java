@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.StateRestoreException;
 import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.RollbackConflicts;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -18,6 +19,36 @@ import org.jspecify.annotations.Nullable;
 record RestoreFailure(
         ObjectPath place, String reason, @Nullable Throwable cause, boolean uncertain) {
     private static final int MAX_LISTED = 8;
+
+    private static final String CONFLICT =
+            "another thread has changed it since, so the failed call's changes stay; make the outer method @Atomic, and annotate every method that writes it";
+
+    /** Creates the failure for a part that both the call and another thread have written. */
+    static RestoreFailure conflict(ObjectPath place) {
+        return new RestoreFailure(place, CONFLICT, null, false);
+    }
+
+    /** Creates the failure for an unwoven object that has changed while both the call and another thread used it. */
+    static RestoreFailure inUse(ObjectPath place) {
+        return new RestoreFailure(
+                place,
+                "another thread uses it too; mark its field @Ephemeral, or use it only in @Atomic methods",
+                null,
+                true);
+    }
+
+    /** Reports the conflicts among some failures, so that no policy repeats the call. Returns whether there are any. */
+    static boolean reportConflicts(Site site, List<RestoreFailure> failures, @Nullable Throwable cause) {
+        String conflicts = failures.isEmpty()
+                ? ""
+                : paths(failures.stream()
+                        .filter(each -> each.reason.equals(CONFLICT))
+                        .toList());
+        if (!conflicts.isEmpty()) {
+            RollbackConflicts.report(site, conflicts, cause);
+        }
+        return !conflicts.isEmpty();
+    }
 
     /**
      * Creates the failure for a part that could not be restored.

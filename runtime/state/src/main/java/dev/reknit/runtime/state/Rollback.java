@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores the snapshots and {@linkplain Touch touches} of a rollback, repairs hash tables and trees afterwards, and
@@ -26,6 +27,19 @@ final class Rollback {
 
     /** Counts one for each undone entry, except that a snapshot counts one for each of its objects. */
     private int restored;
+
+    /** The copied objects that are not restored, because other threads may have changed them. */
+    private Set<Object> left = Set.of();
+
+    /** Set before a rollback whose scope has released a lock or watched an object; otherwise null. */
+    @Nullable
+    Separation separation;
+
+    /** The objects whose remaining entries are not undone: new ones, and lists in which another thread has moved elements. */
+    final Set<Object> spared = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
+    /** The objects in which changes of the failed call have stayed. */
+    private final Map<Object, RestoreFailure> conflicts = new IdentityHashMap<>(0);
 
     /** The snapshots that were created for touches, and must not enter the undo log. */
     private final Set<GraphSnapshot> ofTouches = Collections.newSetFromMap(new IdentityHashMap<>(0));
@@ -48,24 +62,63 @@ final class Rollback {
         restored = 0;
     }
 
-    /** Counts an entry that was undone. */
-    void countEntry() {
+    /** Decides which changes stay because of other threads, and removes their touches. */
+    void separate(List<Touch> touched) {
+        if (separation != null) {
+            separation.decide(failures, touched);
+            separation.copies().left.addAll(spared);
+        }
+        left = separation != null ? separation.copies().left : spared;
+    }
+
+    /** Undoes, counts and drops the newest entry. */
+    void undoLast(UndoLog log) {
+        boolean isKept = keepsLast(log);
+        long start = log.read(log.mark(), log.numbersDone());
+        Undo undo = log.takeUndo();
+        try {
+            if (!isKept) {
+                undo.undo(log);
+            }
+        } catch (VirtualMachineError exhausted) {
+            throw exhausted;
+        } catch (Throwable failure) {
+            failures.add(RestoreFailure.of(new ObjectPath(null, undo.toString()), failure));
+        }
+        log.drop(start, log.mark());
         restored++;
     }
 
-    /** Records an entry that could not be undone. */
-    void failed(Undo entry, Throwable failure) {
-        failures.add(RestoreFailure.of(new ObjectPath(null, entry.toString()), failure));
+    /** Returns whether the newest entry is dropped without being undone. */
+    private boolean keepsLast(UndoLog log) {
+        if (separation == null && spared.isEmpty()) {
+            return false;
+        }
+        EntryCursor entry = new EntryCursor(log, 0);
+        entry.next();
+        return (separation != null && separation.keptEntries.get(entry.position()))
+                || (!spared.isEmpty() && spared.contains(entry.changed()));
+    }
+
+    /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */
+    void conflict(Object object, @Nullable ObjectPath place) {
+        Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();
+        conflicts.computeIfAbsent(object, any -> {
+            RestoreFailure conflict = RestoreFailure.conflict(place != null ? place : new ObjectPath(null, type));
+            failures.add(conflict);
+            return conflict;
+        });
     }
 
     /** Restores the snapshot of the current entry. */
-    void restore(GraphSnapshot snapshot) {
-        snapshots.add(snapshot);
-        restored += snapshot.objects() - 1; // countEntry() adds one more, for the entry.
+    void restore(GraphSnapshot whole) {
+        snapshots.add(whole);
+        GraphSnapshot snapshot = whole.without(left);
+        restored += snapshot.objects() - 1; // undoLast() adds one more, for the entry.
         List<RestoreFailure> found = snapshot.restore();
         failures.addAll(found);
         if (!found.isEmpty()) {
-            damaged.put(snapshot, new Damaged(found, snapshot.independentFailures()));
+            damaged.put(whole, new Damaged(found, snapshot.independentFailures()));
         }
         for (Unsaved each : snapshot.unsaved()) {
             failures.add(RestoreFailure.of(each));
@@ -79,20 +132,20 @@ final class Rollback {
      * @return the number of touches that remain to be restored
      */
     int restoreTouches(List<Touch> touched, int pending, int position) {
-        int left = pending;
-        while (left > 0 && touched.get(left - 1).position >= position) {
-            left--;
+        int remaining = pending;
+        while (remaining > 0 && touched.get(remaining - 1).position >= position) {
+            remaining--;
         }
-        if (left < pending) {
+        if (remaining < pending) {
             List<Saved<?, ?>> contents = new ArrayList<>();
-            touched.subList(left, pending).forEach(each -> contents.addAll(each.before));
+            touched.subList(remaining, pending).forEach(each -> contents.addAll(each.before));
             // With an object count of 1, this snapshot adds nothing to the field "restored". Changed objects are
             // already counted by their log entries.
             GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), /* objects= */ 1);
             ofTouches.add(snapshot);
             restore(snapshot);
         }
-        return left;
+        return remaining;
     }
 
     /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
@@ -104,8 +157,11 @@ final class Rollback {
         for (int pass = 0; needsPass && pass < MAX_PASSES; pass++) {
             needsPass = false;
             for (GraphSnapshot each : snapshots) {
-                needsPass |= each.rehashIfNeeded();
+                needsPass |= each.without(left).rehashIfNeeded();
             }
+        }
+        if (separation != null) {
+            separation.copies().restored();
         }
     }
 
@@ -121,7 +177,7 @@ final class Rollback {
             if (damage != null) {
                 // The failures of the retry replace those of the first try, except where it cannot help.
                 List<RestoreFailure> ofRetry =
-                        each.dependentExcept(inOlderSnapshots).restore();
+                        each.without(left).dependentExcept(inOlderSnapshots).restore();
                 failures.removeAll(damage.all);
                 failures.addAll(damage.independent);
                 failures.addAll(ofRetry);
@@ -139,8 +195,29 @@ final class Rollback {
         if (!damaged.isEmpty()) {
             damaged.clear();
         }
+        separation = null;
+        left = Set.of();
+        if (!spared.isEmpty()) {
+            spared.clear();
+        }
         failures = List.of();
         snapshots = List.of();
+    }
+
+    /** Has the changes that have stayed saved like those made outside of calls. {@code lock} is that of the receiver. */
+    void announceConflicts(UndoLog log, @Nullable InstanceLock lock) {
+        if (conflicts.isEmpty()) {
+            return;
+        }
+        log.invalidateStamps(); // They must not outlive the entries that were not undone.
+        for (Object each : conflicts.keySet()) {
+            if (each instanceof Marked marked && Keeper.of(marked) != null && !Keeper.isForeign(each, log)) {
+                Keeper.written(marked);
+            } else if (lock != null) {
+                lock.returned(each);
+            }
+        }
+        conflicts.clear();
     }
 
     /** Schedules a task that logs an undone entry again, because the enclosing scope still needs it. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,5 +101,50 @@ final class Saved<T, S> {
         } catch (Throwable stopped) {
             failure = stopped;
         }
+    }
+
+    // ---- for WatchedSlot
+
+    /** Like {@link #isUnchanged}, by {@link Codec#matches}. */
+    boolean matches() {
+        try {
+            return codec.matches(object, contents);
+        } catch (Throwable changing) {
+            return false;
+        }
+    }
+
+    /** Returns whether a later copy of an unwoven object may differ only because reading it has filled some caches. */
+    boolean isOnlyInitializedIn(Saved<?, ?> later) {
+        return !(object instanceof Tracked)
+                && codec instanceof FieldsCodec fields
+                && fields.isOnlyInitialized((Object[]) contents, (Object[]) later.contents);
+    }
+
+    /** Adds a copy for each field, or this copy if it has no fields. */
+    void addFieldsTo(List<Saved<?, ?>> slices) {
+        if (!(codec instanceof FieldsCodec fields)) {
+            slices.add(this);
+            return;
+        }
+        Object[] values = (Object[]) contents;
+        for (int i = 0; i < values.length; i++) {
+            slices.add(new Saved<>(fields.single().get(i), object, new Object[] {values[i]}, place));
+        }
+    }
+
+    boolean isOfField(String assignment) {
+        return codec instanceof FieldsCodec fields && fields.isOf(assignment);
+    }
+
+    /** Returns a copy with other contents of the same type. */
+    @SuppressWarnings("unchecked")
+    Saved<T, S> with(Object others) {
+        return new Saved<>(codec, object, (S) others, place);
+    }
+
+    /** Returns the cost of a comparison, in references. */
+    int size() {
+        return 1 + Touch.size(contents instanceof MapCodec.Entries entries ? entries.keys() : contents);
     }
 }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public abstract class Undo {
+    /** The {@linkplain #location location} of an entry that covers its whole object. */
+    static final Object WHOLE = new Object();
+
     // These fields cache the results of the methods below, which are needed for each entry of each journaled call.
     final boolean isOfFields = isIn(Digested.FIELDS);
     final boolean isOfCollections = isIn(Digested.COLLECTIONS);
@@ -91,5 +94,32 @@ public abstract class Undo {
      */
     protected int keyAt() {
         return 0;
+    }
+
+    /** Returns the key or index that an entry without {@link #keyAt} covers. Reads its values as {@link #undo} does. */
+    @Internal
+    protected @Nullable Object location(UndoLog log) {
+        return WHOLE;
+    }
+
+    /** Returns whether undoing an entry preserves all later changes of other threads. */
+    @Internal
+    protected boolean commutes() {
+        return false;
+    }
+
+    /**
+     * Returns a kind if an older entry of that kind for the same location makes this one {@linkplain RepeatedWrites
+     * needless}; null if the entry is always needed.
+     */
+    @Internal
+    protected @Nullable Undo repeatsAs() {
+        return null;
+    }
+
+    /** Lets the older of two such entries stand for both, given their positions. Returns false if it cannot. */
+    @Internal
+    protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
+        return true;
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Unloading;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +103,7 @@ public final class UndoLog extends EntryStack {
     // ---- reset after the outermost scope
 
     /** Set once the removal of redundant entries has run out of stack or memory; no more entries are dropped then. */
-    private boolean keepsRedundant;
+    boolean keepsRedundant;
 
     /** The locks of the thread's current transaction; null outside a transaction. */
     private @Nullable HeldLocks unit;
@@ -127,8 +128,8 @@ public final class UndoLog extends EntryStack {
     /** The number of further class initializers that are running within the initializer that this log serves. */
     private int nestedInitializers;
 
-    /** Whether this is the temporary log of {@link #apart}. */
-    private boolean isApart;
+    /** If this is the temporary log of {@link #apart}, the log that it hides; otherwise null. */
+    private @Nullable UndoLog hidden;
 
     // ---- components
 
@@ -140,6 +141,10 @@ public final class UndoLog extends EntryStack {
     private final ArrayMarks arrays = new ArrayMarks(this);
     private final Touches touches = new Touches(this);
     final FailedRollback failedRollback = new FailedRollback(this);
+    final Births births = new Births(this);
+    final CallUses uses = new CallUses(this);
+    final LockSections sections = new LockSections(this);
+    final FieldWriters fieldWriters = new FieldWriters(this);
 
     private UndoLog(ScopeSlot slot) {
         this.slot = slot;
@@ -182,7 +187,7 @@ public final class UndoLog extends EntryStack {
     public static void apart(Runnable task) {
         UndoLog before = LOGS.get();
         UndoLog apart = new UndoLog(ScopeSlot.ofThread());
-        apart.isApart = true;
+        apart.hidden = before;
         LOGS.set(apart);
         try {
             task.run();
@@ -247,42 +252,12 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /**
-     * Drops those entries of the innermost scope, which is ending successfully, for which the enclosing scope has an
-     * older entry for the same location. So a long call with many nested calls keeps one copy of the data that they all
-     * use.
-     */
-    void dropRedundant(int toPosition, LogScope ending) {
-        if (keepsRedundant) {
-            return;
-        }
-        try {
-            // An entry has a range in an array of references, and one in an array of numbers. The scan runs from the
-            // newest entry to the oldest, and each entry begins where the next older one ends.
-            int endOfReferences = mark();
-            int endOfNumbers = numbersDone();
-            while (endOfReferences > toPosition) {
-                long start = read(endOfReferences, endOfNumbers); // Selects the entry for takeUndo and isRedundant.
-                if (takeUndo().isRedundant(this, ending)) {
-                    drop(start, endOfReferences);
-                }
-                endOfReferences = firstReference(start);
-                endOfNumbers = firstNumber(start);
-            }
-            ending.entriesDropped();
-            arrays.copyOverBudget(); // Copies the arrays whose element entries, from both scopes, now outweigh a copy.
-        } catch (VirtualMachineError exhausted) {
-            // Stop dropping redundant entries; keeping them is harmless.
-            keepsRedundant = true;
-        }
-    }
-
     /** Closes the innermost scope. Its entries now belong to the enclosing scope. */
     void close(long outerEpoch, long outerInitialMark) {
         scopes.closed();
         touches.closed();
         epoch = outerEpoch;
-        currentStamp = Math.max(outerEpoch, stampFloor);
+        currentStamp = stampOf(outerEpoch);
         initialMark = outerInitialMark;
         if (scopes.depth() == 0) {
             slot.active = null;
@@ -291,6 +266,10 @@ public final class UndoLog extends EntryStack {
             writtenValues = null;
             redo = null;
             arrays.clear();
+            uses.clear();
+            births.clear();
+            sections.clear();
+            fieldWriters.clear();
             interim.clear();
             clear();
         }
@@ -375,13 +354,21 @@ public final class UndoLog extends EntryStack {
         end(FieldsUndo.FIELDS);
         // If an enclosing scope has saved the object too, it counts this entry as redundant, to be dropped later.
         if (scopes.depth() > 1 && epochs.isWithin(scopes.epochOf(0), stamp)) {
-            scopes.at(scopes.lastUpTo(stamp)).savedAgain(mark() - entryPosition);
+            scopes.at(scopes.lastUpTo(stamp)).redundant.savedAgain(mark() - entryPosition);
         }
     }
 
     /** Returns the stamp to give to an object that is saved now. It may be higher than {@link #scopeEpoch}. */
     public long epoch() {
         return currentStamp;
+    }
+
+    long stampOf(long scopeEpoch) {
+        return Math.max(scopeEpoch, stampFloor);
+    }
+
+    boolean isOfOutermostCall(long stamp) {
+        return epochs.isWithin(scopes.depth() > 1 ? scopes.epochOf(0) : epoch, stamp);
     }
 
     /** The epoch of the innermost scope. */
@@ -404,12 +391,38 @@ public final class UndoLog extends EntryStack {
         return log == null ? 0 : log.initialMark;
     }
 
+    /** Notes that the object of a lock has become durable, also if a temporary log hides the running call. */
+    static void constructed(InstanceLock durable) {
+        for (UndoLog log = LOGS.get(); log != null; log = log.hidden) {
+            if (log.depth() > 0) {
+                log.births.constructed(durable);
+            }
+        }
+    }
+
+    /** Completes the entry for a change of a collection, unless it only {@linkplain RepeatedWrites repeats} an older one. */
+    @Internal
+    public void endChange(Undo undo) {
+        end(undo);
+        if (mark() > RepeatedWrites.MIN_REFERENCES) {
+            RepeatedWrites repeated = scopes.innermost().redundant.repeatedWrites(currentStamp, mark());
+            if (repeated != null) {
+                repeated.dropLast();
+            }
+        }
+    }
+
     // ---- copying untracked objects
 
     /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
     public static void reach(@Nullable Object object, UndoLog log) {
+        reach(null, object, log);
+    }
+
+    /** Like {@link #reach(Object, UndoLog)}, given the object that holds the value, if that is known. */
+    public static void reach(@Nullable Object holder, @Nullable Object object, UndoLog log) {
         if (object != null && object.getClass() != log.lastClassWithoutCopy) {
-            log.copyIfUntracked(object);
+            log.copyIfUntracked(holder, object);
         }
     }
 
@@ -439,9 +452,12 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    private void copyIfUntracked(Object object) {
+    private void copyIfUntracked(@Nullable Object holder, Object object) {
         if (!CopyRules.isCopied(object)) {
             lastClassWithoutCopy = object.getClass();
+            return;
+        }
+        if (object instanceof Record && CopyRules.isRecordOfValues(object) && !births.mayBeReplayed()) {
             return;
         }
         if (unit != null && unit.skipsCopiesOnRead && depth() == 1) {
@@ -451,7 +467,7 @@ public final class UndoLog extends EntryStack {
         // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
         boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
         if (!isViewOfTracked || scopes.mayBeReplayed()) {
-            copy(object);
+            scopes.innermost().copy(object, holder);
         }
     }
 
@@ -498,13 +514,14 @@ public final class UndoLog extends EntryStack {
         busy = true;
         rollback.begin(failures, snapshots);
         try {
+            rollback.separate(touched);
             int touchesLeft = rollback.restoreTouches(touched, touched.size(), mark());
             while (mark() > toPosition) {
-                undoLast();
-                rollback.countEntry();
+                rollback.undoLast(this);
                 touchesLeft = rollback.restoreTouches(touched, touchesLeft, mark());
             }
             rollback.repairTables();
+
         } catch (VirtualMachineError exhausted) {
             // The records of ArrayMarks may now refer to entries that are gone.
             keepsRedundant = true;
@@ -515,19 +532,6 @@ public final class UndoLog extends EntryStack {
             rollback.end();
         }
         return rollback.restored();
-    }
-
-    private void undoLast() {
-        long start = read(mark(), numbersDone());
-        Undo undo = takeUndo();
-        try {
-            undo.undo(this);
-        } catch (VirtualMachineError exhausted) {
-            throw exhausted;
-        } catch (Throwable failure) {
-            rollback.failed(undo, failure);
-        }
-        drop(start, mark());
     }
 
     /**
@@ -693,7 +697,7 @@ public final class UndoLog extends EntryStack {
     boolean mayJoinTransaction(Object self) {
         return unit == null
                 && !busy
-                && !isApart
+                && hidden == null
                 && suspended == null
                 && !InstanceLock.of(self).isHeldByCurrentThread();
     }
@@ -728,6 +732,12 @@ public final class UndoLog extends EntryStack {
     /** Returns whether this thread has no open scope. A scope that is being rolled back counts as open. */
     public static boolean isOutside() {
         return LOGS.get().depth() == 0;
+    }
+
+    /** Like {@link #isOutside}, but also false while a temporary log hides the scopes. */
+    static boolean isInNoCall() {
+        UndoLog log = LOGS.get();
+        return log.depth() == 0 && log.hidden == null && log.suspended == null;
     }
 
     /** Returns whether a scope is open on an object whose listener is of the given class. */

@@ -27,7 +27,7 @@ final class Wrappers {
     /** The maximum number of objects examined per argument, nearest first. */
     private static final int MAX_OBJECTS = 1 << 12;
 
-    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+    static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             return Stream.<Class<?>>iterate(type, each -> !TypeRules.isJdk(each), Class::getSuperclass)

@@ -231,7 +231,7 @@ class NestedScopesTest {
         Thread other = new Thread(() -> {
             take(turns);
             inScope(new Woven(), true, () -> {
-                inScope(counter, false, () -> counter.number(2));
+                counter.number(2);
                 give(turns);
                 take(turns);
             });
@@ -241,7 +241,7 @@ class NestedScopesTest {
 
         inScope(new Woven(), true, () -> {
             inScope(new Woven(), true, () -> {
-                inScope(counter, false, () -> counter.number(0));
+                counter.number(0);
                 give(turns);
                 take(turns);
             });

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
@@ -23,6 +24,9 @@ final class ArrayDequeUndo {
             boolean first = log.takeNumber() != 0;
             int oldSize = (int) log.takeNumber();
             ArrayDeque<?> deque = (ArrayDeque<?>) Objects.requireNonNull(log.takeReference());
+            if (deque.size() > oldSize + 1 && UseLog.keepsOverwritten(deque, log)) {
+                return;
+            }
             if (deque.size() > oldSize) {
                 Object added = first ? deque.pollFirst() : deque.pollLast();
                 Objects.requireNonNull(added);

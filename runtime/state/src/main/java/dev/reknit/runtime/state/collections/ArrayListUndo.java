@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,22 @@ final class ArrayListUndo {
     static final Undo REMOVED = new RemovedUndo();
     static final Undo SPLICED = new SplicedUndo();
 
+    /** The insertion of a single element, after which a longer list shows the write of another thread. */
+    static final Undo ADDED = new SplicedUndo();
+
     private ArrayListUndo() {}
 
     private static final class SetUndo extends IndexedUndo {
+        @Override
+        protected @Nullable Undo repeatsAs() {
+            return this;
+        }
+
+        @Override
+        protected @Nullable Object location(UndoLog log) {
+            return log.takeNumber();
+        }
+
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
@@ -64,8 +78,11 @@ final class ArrayListUndo {
             int oldSize = (int) log.takeNumber();
             int from = (int) log.takeNumber();
             @Nullable Object[] before = (@Nullable Object[]) Objects.requireNonNull(log.takeReference());
-            ((TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference()))
-                    .restoreEntry(from, before, oldSize);
+            TrackedArrayList<@Nullable Object> list =
+                    (TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference());
+            if (this != ADDED || list.size() <= oldSize + 1 || !UseLog.keepsOverwritten(list, log)) {
+                list.restoreEntry(from, before, oldSize);
+            }
         }
 
         @Override

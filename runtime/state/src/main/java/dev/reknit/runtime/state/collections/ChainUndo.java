@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 abstract class ChainUndo extends CollectionUndo {
     private static final Undo ABSENT = new Absent();
     private static final Undo PRESENT = new Present();
+    private static final Undo VALUE = new Present(); // The entry keeps its position.
     private static final Undo ORPHAN = new Orphan();
     private static final Undo CLEARED = new Cleared();
 
@@ -19,17 +21,17 @@ abstract class ChainUndo extends CollectionUndo {
         log.begin(2, 0);
         log.put(chain);
         log.put(key);
-        log.end(ABSENT);
+        log.endChange(ABSENT);
     }
 
     /** Logs an entry, its value and its position. */
-    static <K, V> void logPresent(LinkedHashTable<K, V> chain, Link<K, V> link, UndoLog log) {
+    static <K, V> void logPresent(LinkedHashTable<K, V> chain, Link<K, V> link, boolean mayMove, UndoLog log) {
         log.begin(4, 0);
         log.put(chain);
         log.put(link);
         log.put(link.value);
         log.put(link.after);
-        log.end(PRESENT);
+        log.endChange(mayMove ? PRESENT : VALUE);
     }
 
     /** Logs the value of an entry that was removed from its map. */
@@ -52,7 +54,7 @@ abstract class ChainUndo extends CollectionUndo {
         log.put(table);
         log.put(head);
         log.put(tail);
-        log.end(CLEARED);
+        log.endChange(CLEARED);
     }
 
     @SuppressWarnings("unchecked")
@@ -78,6 +80,11 @@ abstract class ChainUndo extends CollectionUndo {
 
     private static final class Absent extends ChainUndo {
         @Override
+        protected @Nullable Object location(UndoLog log) {
+            return log.takeReference();
+        }
+
+        @Override
         protected void undo(UndoLog log) {
             Object key = log.takeReference();
             takeTable(log).drop(key);
@@ -85,6 +92,18 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     private static final class Present extends ChainUndo {
+        @Override
+        protected @Nullable Undo repeatsAs() {
+            return this == VALUE ? this : null;
+        }
+
+        @Override
+        protected @Nullable Object location(UndoLog log) {
+            log.takeReference(); // The successor.
+            log.takeReference(); // The value.
+            return Objects.requireNonNull(takeLink(log)).key;
+        }
+
         @Override
         protected void undo(UndoLog log) {
             Link<@Nullable Object, @Nullable Object> successor = takeLink(log);

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -25,14 +27,21 @@ abstract class Change {
 
     /** Logs a change that is about to be made to a collection. */
     static <C extends Change> C logged(TrackedCollection collection, C change, UndoLog log) {
-        log.begin(2, 0);
-        log.put(collection);
-        log.put(change);
-        log.end(UNDO);
+        if (Births.logs((Marked) collection, log)) {
+            log.begin(2, 0);
+            log.put(collection);
+            log.put(change);
+            log.end(UNDO);
+        }
         return change;
     }
 
     private static final class ChangeUndo extends Undo {
+        @Override
+        protected boolean commutes() {
+            return true;
+        }
+
         /** Excludes the entry from the hashes by which a replayed call is compared with the original. */
         @Override
         protected boolean isIn(Digested which) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.Undo;
 import java.util.Arrays;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /** The base class for the undo entries of tracked collections. */
 abstract class CollectionUndo extends Undo {
@@ -19,5 +20,10 @@ abstract class CollectionUndo extends Undo {
     /** Returns whether a collection has these very objects, in this order. */
     static boolean holds(Collection<?> collection, Object[] elements) {
         return Arrays.equals(collection.toArray(), elements, (now, before) -> now == before ? 0 : 1);
+    }
+
+    @Override
+    protected @Nullable Undo repeatsAs() {
+        return keyAt() != 0 ? this : null;
     }
 }

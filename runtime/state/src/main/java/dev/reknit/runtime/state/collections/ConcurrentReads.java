@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;
@@ -31,6 +32,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -316,6 +318,11 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             long threshold, ToIntFunction<Map.Entry<K, V>> transformer, int basis, IntBinaryOperator reducer) {
         entries.trackReturnedEntries();
         return super.reduceEntriesToInt(threshold, transformer, basis, reducer);
+    }
+
+    @Override
+    public long reknit$birth() {
+        return birth;
     }
 
     @Override

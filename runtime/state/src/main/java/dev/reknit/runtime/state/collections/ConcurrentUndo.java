@@ -1,8 +1,10 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConcurrentUndo extends Undo {
     private static final ConcurrentUndo INSTANCE = new ConcurrentUndo();
+
+    /** For a value that was computed from the old one. A later value may include it, so a repeated call would count twice. */
+    private static final ConcurrentUndo COMPUTED = new ConcurrentUndo();
 
     private ConcurrentUndo() {}
 
@@ -27,13 +32,16 @@ final class ConcurrentUndo extends Undo {
             @Nullable Object key,
             @Nullable Object before,
             @Nullable Object after,
+            boolean isComputed,
             UndoLog log) {
-        log.begin(4, 0);
-        log.put(before);
-        log.put(after);
-        log.put(key);
-        log.put(map);
-        log.end(INSTANCE);
+        if (Births.logs(map, log)) {
+            log.begin(4, 0);
+            log.put(before);
+            log.put(after);
+            log.put(key);
+            log.put(map);
+            log.endChange(isComputed ? COMPUTED : INSTANCE);
+        }
     }
 
     /** Excludes the entry from the hashes by which a replayed call is compared with the original. */
@@ -57,11 +65,14 @@ final class ConcurrentUndo extends Undo {
     }
 
     @SuppressWarnings("unchecked") // The entries came from this map.
-    private static <K, V> void rollBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
+    private <K, V> void rollBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
         K key = (K) Objects.requireNonNull(log.takeReference());
         V after = (V) log.takeReference();
         V before = (V) log.takeReference();
-        map.compute(key, (same, now) -> now == after ? before : now);
+        V restored = map.compute(key, (same, now) -> now == after ? before : now);
+        if (this == COMPUTED && restored != before && restored != null) {
+            UseLog.reportConflict(map, log);
+        }
     }
 
     /** Returns the changed map, which is the last reference of the undo entry. */
@@ -78,5 +89,23 @@ final class ConcurrentUndo extends Undo {
     @Override
     public String toString() {
         return "an entry of a concurrent map";
+    }
+
+    @Override
+    protected @Nullable Undo repeatsAs() {
+        return INSTANCE;
+    }
+
+    /** Merges a change that directly follows the older one. The removal of an old key keeps its own entry, with the key object. */
+    @Override
+    protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
+        // The references of an entry are: before, after, key, map, kind.
+        boolean keepsKey = references[older] == null || (references[newer] != null && references[newer + 1] != null);
+        if (!keepsKey || references[older + 1] != references[newer]) {
+            return false;
+        }
+        references[older + 1] = references[newer + 1];
+        references[older + 4] = this == COMPUTED ? this : references[older + 4];
+        return true;
     }
 }

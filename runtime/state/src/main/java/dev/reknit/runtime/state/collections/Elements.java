@@ -57,7 +57,7 @@ final class Elements extends SpliceSource {
         if (mayHoldUntracked) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                UndoLog.reach(element, log); // Copies it for a rollback, if it is untracked.
+                UndoLog.reach(collection, element, log); // Copies it for a rollback, if it is untracked.
                 Keeper.reading(collection, element); // Notifies the keeper if no open call is on its durable object.
             } else {
                 Keeper.handingOut(collection, element);
@@ -73,7 +73,7 @@ final class Elements extends SpliceSource {
             UndoLog log = UndoLog.current();
             if (log != null) {
                 for (Object each : all) {
-                    UndoLog.reach(each, log);
+                    UndoLog.reach(collection, each, log);
                 }
                 Keeper.reading(collection); // Notifies the keeper if no open call is on its durable object.
             } else {

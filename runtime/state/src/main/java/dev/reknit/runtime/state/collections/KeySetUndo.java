@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -27,16 +29,21 @@ final class KeySetUndo extends CollectionUndo {
      */
     static void saveEntries(
             TrackedConcurrentHashMap<?, ?> map, @Nullable Object mappedValue, Object[] entries, UndoLog log) {
-        log.begin(3, 0);
-        log.put(entries);
-        log.put(mappedValue);
-        log.put(map);
-        log.end(mappedValue == null ? REMOVE_ONLY_VIEW : ADDING_VIEW);
+        UseLog.viewRequested(log);
+        if (Births.logs(map, log)) {
+            log.begin(3, 0);
+            log.put(entries);
+            log.put(mappedValue);
+            log.put(map);
+            log.end(mappedValue == null ? REMOVE_ONLY_VIEW : ADDING_VIEW);
+        }
     }
 
     @Override
     protected void undo(UndoLog log) {
-        rollBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
+        if (UseLog.mayHaveWrittenView(log)) { // Otherwise other threads have removed the missing keys.
+            rollBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
+        }
     }
 
     @SuppressWarnings("unchecked") // The entries came from this map.
@@ -76,5 +83,10 @@ final class KeySetUndo extends CollectionUndo {
     @Override
     public String toString() {
         return "the keys of a concurrent map";
+    }
+
+    @Override
+    protected boolean commutes() {
+        return true;
     }
 }

@@ -137,7 +137,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** Sets the value of an entry. */
     void set(Link<K, V> link, V value) {
         noteValue(link.key, value);
-        UndoLog log = saveIfInScope(link);
+        UndoLog log = saveIfInScope(link, /* mayMove= */ false);
         link.value = value;
         reportValueSplice(link);
         reportWrite(link.key, log);
@@ -151,7 +151,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** Moves an entry before another one, or to the end if that is null. */
     void move(Link<K, V> link, @Nullable Link<K, V> successor) {
         if (link != successor && link.after != successor) {
-            UndoLog log = saveIfInScope(link);
+            UndoLog log = saveIfInScope(link, /* mayMove= */ true);
             unlink(link);
             linkBefore(link, successor);
             modCount++;
@@ -160,7 +160,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void remove(Link<K, V> link) {
-        UndoLog log = saveIfInScope(link);
+        UndoLog log = saveIfInScope(link, /* mayMove= */ true);
         drop(link);
         reportWrite(link.key, log);
     }
@@ -192,10 +192,10 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
-    private @Nullable UndoLog saveIfInScope(Link<K, V> link) {
+    private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
         UndoLog log = UndoLog.current();
         if (log != null && logsByKeyElseCopy(log)) {
-            ChainUndo.logPresent(this, link, log);
+            ChainUndo.logPresent(this, link, mayMove, log);
         }
         return log;
     }
@@ -204,7 +204,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     void saveBeforeChange(Link<K, V> link, UndoLog log) {
         if (logsByKeyElseCopy(log)) {
             if (find(link.key) == link) {
-                ChainUndo.logPresent(this, link, log);
+                ChainUndo.logPresent(this, link, /* mayMove= */ false, log);
             } else {
                 ChainUndo.logDetached(link, log);
             }
@@ -217,7 +217,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (link == null) {
             saveAbsent(key, log);
         } else {
-            ChainUndo.logPresent(this, link, log);
+            ChainUndo.logPresent(this, link, /* mayMove= */ true, log);
         }
     }
 

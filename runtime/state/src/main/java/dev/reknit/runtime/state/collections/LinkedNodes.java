@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -92,12 +93,12 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     void set(Node<E> node, E item) {
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && Births.logs(list, log)) {
             log.begin(3, 0); // Three references and no numbers.
             log.put(this);
             log.put(node);
             log.put(node.item);
-            log.end(ITEM);
+            log.endChange(ITEM);
         }
         node.item = item;
         reportLinkedSplice(node.previous == sentinel, node.next == sentinel, /* removed= */ 1, /* added= */ 1);
@@ -145,7 +146,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && Births.logs(list, log)) {
             log.begin(5, 1); // Five references and one number.
             log.put(this);
             log.put(left);
@@ -153,7 +154,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             log.put(last);
             log.put(right);
             log.put((long) size);
-            log.end(LINKS);
+            log.endChange(LINKS);
         }
         return log;
     }
@@ -176,6 +177,17 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     }
 
     private static final class ItemUndo extends CollectionUndo {
+        @Override
+        protected @Nullable Undo repeatsAs() {
+            return this;
+        }
+
+        @Override
+        protected @Nullable Object location(UndoLog log) {
+            log.takeReference(); // The old item, which follows the node.
+            return log.takeReference();
+        }
+
         @Override
         @SuppressWarnings({"unchecked", "NullAway"}) // The item came from this node.
         protected void undo(UndoLog log) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Undo;
@@ -231,7 +232,7 @@ final class LoggedHeap<E> extends SpliceSource {
 
     private void setSlot(int index, @Nullable Object element) {
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && Births.logs(collection, log)) {
             log.begin(2, 2); // Two references and two numbers.
             log.put(this);
             log.put(array[index]);
@@ -247,7 +248,7 @@ final class LoggedHeap<E> extends SpliceSource {
 
     private void saveAll() {
         UndoLog log = UndoLog.current();
-        if (log != null && size > 0) {
+        if (log != null && size > 0 && Births.logs(collection, log)) {
             log.begin(2, 0); // Two references and no numbers.
             log.put(this);
             log.put(toArray());

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
@@ -128,7 +129,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 lastPlainKeyClass = key.getClass();
             } else {
                 // A record of values cannot change, so it sets neither of the two ordinary flags for keys.
-                boolean isValueRecord = !stable && KeyTypes.isRecordOfValues(key);
+                boolean isValueRecord = !stable && CopyRules.isRecordOfValues(key);
                 unstableIfReplayable |= isValueRecord;
                 unstable |= !stable && !isValueRecord;
                 untrackedKeys |= untracked && !isValueRecord;
@@ -160,7 +161,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Returns whether the running call must copy the whole map instead of logging single keys. */
     final boolean hasUnstableKeys() {
-        return unstable || (unstableIfReplayable && UndoLog.repeatable() != null);
+        return (unstable && Births.logs(collection())) || (unstableIfReplayable && UndoLog.repeatable() != null);
     }
 
     /** Returns whether an untracked value has been inserted. */
@@ -245,7 +246,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else {
-            UndoLog.reach(object, log); // Copies it for a rollback, if it is untracked.
+            UndoLog.reach(collection(), object, log); // Copies it for a rollback, if it is untracked.
         }
     }
 
@@ -307,9 +308,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    private static void copyEachForRollback(@Nullable Object[] all, UndoLog log) {
+    private void copyEachForRollback(@Nullable Object[] all, UndoLog log) {
         for (Object each : all) {
-            UndoLog.reach(each, log);
+            UndoLog.reach(collection(), each, log);
         }
     }
 

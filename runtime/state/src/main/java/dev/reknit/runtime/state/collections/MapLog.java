@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else {
-            save(key, key, log);
+            save(key, /* removes= */ false, log);
         }
     }
 
@@ -48,7 +49,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else {
-            save(key, storedKey(key), log);
+            save(key, /* removes= */ true, log);
         }
     }
 
@@ -61,7 +62,11 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         }
     }
 
-    private void save(@Nullable Object key, @Nullable Object stored, UndoLog log) {
+    private void save(@Nullable Object key, boolean removes, UndoLog log) {
+        if (!Births.logs(collection(), log)) {
+            copyValueIfUntracked(key, log);
+            return;
+        }
         V value = get(key);
         if (value == null && !has(key)) {
             MapUndo.logAbsent(this, key, log);
@@ -71,7 +76,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
             // The mutator returns the old value to its caller.
             UndoLog.reach(value, log);
         }
-        MapUndo.logPresent(this, stored, value, log);
+        MapUndo.logPresent(this, removes ? storedKey(key) : key, value, removes, log);
     }
 
     /** Returns the stored key object that equals the given key, or the given key if it is absent. */
@@ -88,7 +93,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     final void saveAll(UndoLog log) {
         if (hasUnstableKeys()) {
             copyWholeMap(log);
-        } else {
+        } else if (Births.logs(collection(), log)) {
             MapUndo.logAll(this, keys(), values(), log);
         }
     }
@@ -103,7 +108,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else if (isAttached(entry)) {
-            save(entry.getKey(), entry.getKey(), log);
+            save(entry.getKey(), /* removes= */ false, log);
         } else {
             saveDetached(entry, log);
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 abstract class MapUndo extends CollectionUndo {
     private static final MapUndo ABSENT = new Absent();
     private static final MapUndo PRESENT = new Present();
+    private static final MapUndo REMOVED = new Present(); // Has the stored key object, so it repeats no PRESENT.
     private static final MapUndo ALL = new All();
     private static final Undo DETACHED = new Detached();
 
@@ -23,16 +24,17 @@ abstract class MapUndo extends CollectionUndo {
         log.begin(2, 0);
         log.put(key);
         log.put(map);
-        log.end(ABSENT);
+        log.endChange(ABSENT);
     }
 
     /** Logs a key's current value. */
-    static void logPresent(MapLog<?, ?> map, @Nullable Object key, @Nullable Object value, UndoLog log) {
+    static void logPresent(
+            MapLog<?, ?> map, @Nullable Object key, @Nullable Object value, boolean removes, UndoLog log) {
         log.begin(3, 0);
         log.put(value);
         log.put(key);
         log.put(map);
-        log.end(PRESENT);
+        log.endChange(removes ? REMOVED : PRESENT);
     }
 
     /** Logs all entries of a map. */
@@ -41,7 +43,7 @@ abstract class MapUndo extends CollectionUndo {
         log.put(values);
         log.put(keys);
         log.put(map);
-        log.end(ALL);
+        log.endChange(ALL);
     }
 
     /** Logs the value of an entry that was removed from its map. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
@@ -84,7 +85,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Returns whether a key that {@link CopyRules#isStable} rejects nevertheless keeps its position here. */
     boolean keepsItsPlace(Object key) {
-        return KeyTypes.isRecordOfValues(key);
+        return CopyRules.isRecordOfValues(key);
     }
 
     final boolean hasUnstableKeys() {
@@ -107,7 +108,7 @@ abstract class OrderedContents<K> extends SpliceSource {
             unstableIfReplayable = true;
             tracksReturned = true;
         } else {
-            if (log != null) {
+            if (log != null && Births.logs(collection, log)) {
                 log.copy(collection);
             }
             noteUnstableOrder();
@@ -167,8 +168,11 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** Returns true if the caller must log its change. Otherwise this method has copied the whole collection. */
+    /** Returns true if the caller must log its change. Otherwise this method has copied the whole collection, unless that is new. */
     final boolean logsByKeyElseCopy(UndoLog log) {
+        if (!Births.logs(collection, log)) {
+            return false;
+        }
         boolean copies = hasUnstableKeys();
         if (copies) {
             log.copy(collection);
@@ -209,10 +213,10 @@ abstract class OrderedContents<K> extends SpliceSource {
     private void copyOrReport(@Nullable Object object) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            if (hasUnstableKeys()) {
+            if (hasUnstableKeys() && Births.logs(collection, log)) {
                 log.copy(collection);
             }
-            UndoLog.reach(object, log); // Copies it for a rollback, if it is untracked.
+            UndoLog.reach(collection, object, log); // Copies it for a rollback, if it is untracked.
             Keeper.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
         } else {
             Keeper.handingOut(collection, object); // Notifies the keeper if the object is untracked.

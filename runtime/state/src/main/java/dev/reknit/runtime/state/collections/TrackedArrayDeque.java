@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -24,6 +25,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -138,7 +140,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private @Nullable UndoLog saveAddition(boolean first) {
         changes++;
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && Births.logs(this, log)) {
             log.begin(1, 2);
             log.put(this);
             log.put((long) size());
@@ -175,7 +177,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private @Nullable UndoLog saveRemoval(int index, E element) {
         changes++;
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && Births.logs(this, log)) {
             log.begin(2, 2);
             log.put(this);
             log.put(element);
@@ -255,7 +257,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         changes++;
         trackAllElements();
         UndoLog log = UndoLog.current();
-        if (log != null && !isEmpty()) {
+        if (log != null && !isEmpty() && Births.logs(this, log)) {
             log.begin(2, 0);
             log.put(this);
             log.put(super.toArray());
@@ -285,6 +287,11 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     // ---- the mark
 
     @Override
+    public long reknit$birth() {
+        return birth;
+    }
+
+    @Override
     public long reknit$mark() {
         return mark;
     }
@@ -301,6 +308,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         TrackedArrayDeque<E> copy = (TrackedArrayDeque<E>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 

@@ -1,8 +1,10 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -156,19 +159,19 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Nullable
     UndoLog saveElement(int index) {
         UndoLog log = UndoLog.current();
-        if (log != null && index < size()) {
+        if (log != null && index < size() && Births.logs(this, log)) {
             log.begin(2, 1);
             log.put(this);
             log.put(super.get(index));
             log.put((long) index);
-            log.end(ArrayListUndo.SET);
+            log.endChange(ArrayListUndo.SET);
         }
         return log;
     }
 
     @Override
     public boolean add(E element) {
-        UndoLog log = saveInsertion(size());
+        UndoLog log = saveInsertion(size(), ArrayListUndo.ADDED);
         elements.noteAdded(element);
         super.add(element);
         reportWrite(log, size() - 1, /* removed= */ 0, /* added= */ 1);
@@ -177,7 +180,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public void add(int index, E element) {
-        UndoLog log = saveInsertion(index);
+        UndoLog log = saveInsertion(index, ArrayListUndo.ADDED);
         elements.noteAdded(element);
         super.add(index, element);
         reportWrite(log, index, /* removed= */ 0, /* added= */ 1);
@@ -197,13 +200,13 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     public E remove(int index) {
         E old = elements.trackReturned(super.get(index));
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && Births.logs(this, log)) {
             log.begin(2, 2);
             log.put(this);
             log.put(old);
             log.put((long) index);
             log.put((long) size());
-            log.end(ArrayListUndo.REMOVED);
+            log.endChange(ArrayListUndo.REMOVED);
         }
         super.remove(index);
         reportWrite(log, index, /* removed= */ 1, /* added= */ 0);
@@ -234,7 +237,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public boolean addAll(Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
-        UndoLog log = saveInsertion(size());
+        UndoLog log = saveInsertion(size(), ArrayListUndo.SPLICED);
         elements.noteAdded(added);
         super.addAll(new HandedArray<E>(added));
         reportWrite(log, size() - added.length, /* removed= */ 0, /* added= */ added.length);
@@ -247,7 +250,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             throw new IndexOutOfBoundsException("Index: " + index + ", Size: " + size());
         }
         @Nullable Object[] added = c.toArray();
-        UndoLog log = saveInsertion(index);
+        UndoLog log = saveInsertion(index, ArrayListUndo.SPLICED);
         elements.noteAdded(added);
         super.addAll(index, new HandedArray<E>(added));
         reportWrite(log, index, /* removed= */ 0, /* added= */ added.length);
@@ -330,10 +333,10 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         }
     }
 
-    private @Nullable UndoLog saveInsertion(int index) {
+    private @Nullable UndoLog saveInsertion(int index, Undo kind) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            logSplice(index, Elements.NONE, log);
+            logSplice(index, Elements.NONE, kind, log);
         }
         return log;
     }
@@ -346,19 +349,21 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     UndoLog saveRange(int from, int to) {
         UndoLog log = UndoLog.current();
         if (log != null && from < to) {
-            logSplice(from, super.subList(from, to).toArray(), log);
+            logSplice(from, super.subList(from, to).toArray(), ArrayListUndo.SPLICED, log);
         }
         return log;
     }
 
     /** Logs the old elements of a range that is about to be replaced; there are none for an insertion. */
-    private void logSplice(int from, @Nullable Object[] before, UndoLog log) {
-        log.begin(2, 2);
-        log.put(this);
-        log.put(before);
-        log.put((long) from);
-        log.put((long) size());
-        log.end(ArrayListUndo.SPLICED);
+    private void logSplice(int from, @Nullable Object[] before, Undo kind, UndoLog log) {
+        if (Births.logs(this, log)) {
+            log.begin(2, 2);
+            log.put(this);
+            log.put(before);
+            log.put((long) from);
+            log.put((long) size());
+            log.endChange(kind);
+        }
     }
 
     /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
@@ -382,6 +387,11 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     // ---- the mark
 
     @Override
+    public long reknit$birth() {
+        return birth;
+    }
+
+    @Override
     public long reknit$mark() {
         return mark;
     }
@@ -398,6 +408,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         TrackedArrayList<?> copy = (TrackedArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 

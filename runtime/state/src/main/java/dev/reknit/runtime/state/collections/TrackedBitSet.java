@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -20,6 +21,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -65,12 +67,12 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     private @Nullable UndoLog save(int bitIndex) {
         UndoLog log = UndoLog.current();
-        if (log != null && bitIndex >= 0) {
+        if (log != null && bitIndex >= 0 && Births.logs(this, log)) {
             log.begin(1, 2);
             log.put(this);
             log.put((long) bitIndex);
             log.put(get(bitIndex) ? 1L : 0L);
-            log.end(BIT);
+            log.endChange(BIT);
         }
         return log;
     }
@@ -104,12 +106,14 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         if (toIndex - fromIndex >= length() >> 5) { // At least 1/32 of the set.
             return saveAll(log);
         }
-        log.begin(2, 2);
-        log.put(this);
-        log.put(get(fromIndex, toIndex));
-        log.put((long) fromIndex);
-        log.put((long) toIndex);
-        log.end(RANGE);
+        if (Births.logs(this, log)) {
+            log.begin(2, 2);
+            log.put(this);
+            log.put(get(fromIndex, toIndex));
+            log.put((long) fromIndex);
+            log.put((long) toIndex);
+            log.endChange(RANGE);
+        }
         return log;
     }
 
@@ -149,11 +153,11 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog saveAll(@Nullable UndoLog log) {
-        if (log != null) {
+        if (log != null && Births.logs(this, log)) {
             log.begin(2, 0);
             log.put(this);
             log.put(toLongArray());
-            log.end(ALL);
+            log.endChange(ALL);
         }
         return log;
     }
@@ -208,6 +212,11 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     // ---- the mark
 
     @Override
+    public long reknit$birth() {
+        return birth;
+    }
+
+    @Override
     public long reknit$mark() {
         return mark;
     }
@@ -222,6 +231,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         TrackedBitSet copy = (TrackedBitSet) super.clone();
         copy.splices = new SpliceSource();
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 
@@ -232,6 +242,17 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private static final class BitUndo extends CollectionUndo {
+        @Override
+        protected @Nullable Undo repeatsAs() {
+            return this;
+        }
+
+        @Override
+        protected @Nullable Object location(UndoLog log) {
+            log.takeNumber(); // The old bit.
+            return log.takeNumber();
+        }
+
         @Override
         protected void undo(UndoLog log) {
             boolean bit = log.takeNumber() != 0;

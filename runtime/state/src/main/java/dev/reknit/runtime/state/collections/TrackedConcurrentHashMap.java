@@ -111,7 +111,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             if (now != null && ifAbsent) {
                 return now;
             }
-            logAndCount(key, now, value, log);
+            logAndCount(key, now, value, /* isComputed= */ false, log);
             return value;
         });
         return old.tracked(entries);
@@ -175,7 +175,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 return now;
             }
             old.value = now;
-            logAndCount(key, now, value, log);
+            logAndCount(key, now, value, /* isComputed= */ false, log);
             return value;
         });
         return old.value != null;
@@ -201,7 +201,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         OldValue<V> old = new OldValue<>();
         super.computeIfPresent(key, (same, now) -> {
             old.value = now;
-            logAndCount(key, now, value, log);
+            logAndCount(key, now, value, /* isComputed= */ false, log);
             return value;
         });
         return old.tracked(entries);
@@ -306,7 +306,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     private @Nullable V beforeStoring(K key, @Nullable V now, @Nullable V next, @Nullable UndoLog log) {
         entries.noteValue(key, next);
         if (log != null && now != next) {
-            logAndCount(key, now, next, log);
+            logAndCount(key, now, next, /* isComputed= */ true, log);
         } else {
             countChange(now, next);
         }
@@ -317,8 +317,8 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
      * Logs and counts a change from {@code now} to {@code next}, where null means absent. Called inside a remapping
      * function, while the key is locked.
      */
-    private void logAndCount(Object key, @Nullable V now, @Nullable V next, UndoLog log) {
-        ConcurrentUndo.saveBeforeChange(this, next == null ? storedKey(key) : key, now, next, log);
+    private void logAndCount(Object key, @Nullable V now, @Nullable V next, boolean isComputed, UndoLog log) {
+        ConcurrentUndo.saveBeforeChange(this, next == null ? storedKey(key) : key, now, next, isComputed, log);
         countChange(now, next);
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -34,6 +35,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -298,6 +300,11 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -46,6 +47,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     /** The set that stores its elements in this list; null if the list is used on its own. */
     transient @Nullable TrackedCopyOnWriteArraySet<E> enclosingSet;
@@ -407,6 +409,11 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     // ---- the mark
 
     @Override
+    public long reknit$birth() {
+        return birth;
+    }
+
+    @Override
     public long reknit$mark() {
         return mark;
     }
@@ -423,6 +430,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         TrackedCopyOnWriteArrayList<?> copy = (TrackedCopyOnWriteArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -25,6 +26,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -121,6 +123,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         TrackedEnumMap<K, V> copy = (TrackedEnumMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 
@@ -156,6 +159,11 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -47,6 +48,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -342,6 +344,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         TrackedHashMap<K, V> copy = (TrackedHashMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 
@@ -380,6 +383,11 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

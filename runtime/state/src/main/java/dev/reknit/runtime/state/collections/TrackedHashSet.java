@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -22,6 +23,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -126,6 +128,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         TrackedHashSet<E> copy = (TrackedHashSet<E>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.newborn();
+        copy.birth = Births.now();
         return copy;
     }
 
@@ -151,6 +154,11 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

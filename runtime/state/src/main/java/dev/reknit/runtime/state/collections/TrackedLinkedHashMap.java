@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -29,6 +30,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -346,6 +348,11 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public final long reknit$mark() {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -24,6 +25,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -190,6 +192,11 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public final long reknit$mark() {

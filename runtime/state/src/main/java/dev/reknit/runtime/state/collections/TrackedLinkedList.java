@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -28,6 +29,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
@@ -364,6 +366,11 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -36,6 +37,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     /** See {@link Shown#setLabel}. */
     transient @Nullable Object label;
@@ -265,6 +267,11 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -36,6 +37,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     /** See {@link Shown#setLabel}. */
     transient @Nullable Object label;
@@ -421,6 +423,11 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     }
 
     // ---- the mark
+
+    @Override
+    public long reknit$birth() {
+        return birth;
+    }
 
     @Override
     public long reknit$mark() {

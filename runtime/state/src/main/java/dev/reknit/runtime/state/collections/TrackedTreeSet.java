@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -28,6 +29,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
+    private final transient long birth = Births.now();
 
     /** See {@link Shown#setLabel}. */
     transient @Nullable Object label;
@@ -41,6 +43,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     private static final Undo PRESENT = new Present();
     private static final Undo ABSENT = new Absent();
+    private static final Undo ABSENT_FROM_VIEW = new Absent(); // The element may be out of range.
     private static final Undo CLEARED = new Cleared();
 
     /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
@@ -56,7 +59,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
         @Override
         protected void saveAbsent(E element, UndoLog log) {
-            log(element, ABSENT, log);
+            log(element, ABSENT_FROM_VIEW, log);
         }
 
         @Override
@@ -103,7 +106,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         log.put(this);
         log.put(element);
         log.put((long) size());
-        log.end(how);
+        log.endChange(how);
     }
 
     // ---- changes
@@ -140,7 +143,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
             log.begin(2, 0);
             log.put(this);
             log.put(copy);
-            log.end(CLEARED);
+            log.endChange(CLEARED);
         }
         super.clear();
         contents.reportBulkWrite(log);
@@ -266,6 +269,11 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     // ---- the mark
 
     @Override
+    public long reknit$birth() {
+        return birth;
+    }
+
+    @Override
     public long reknit$mark() {
         return mark;
     }
@@ -321,14 +329,20 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     }
 
     private static final class Absent extends SetUndo {
+        @Override
+        protected @Nullable Undo repeatsAs() {
+            return this == ABSENT ? this : null;
+        }
+
         @SuppressWarnings("NullAway") // null may be a key and a value
         @Override
         protected void undo(UndoLog log) {
             long size = log.takeNumber();
             Object element = log.takeReference();
             TrackedTreeSet<@Nullable Object> set = takeSet(log);
-            // If the comparator rejected the element, it was never added.
-            if (set.size() > size) {
+            // Another thread may have removed another element, so the size decides only if this one may have been
+            // rejected.
+            if (set.size() > size || (this == ABSENT && size > 0)) {
                 set.remove(element);
             }
         }

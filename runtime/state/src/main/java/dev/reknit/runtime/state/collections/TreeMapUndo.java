@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 abstract class TreeMapUndo extends CollectionUndo {
     private static final Undo PRESENT = new Present();
     private static final Undo ABSENT = new Absent();
+    private static final Undo ABSENT_FROM_VIEW = new Absent(); // The key may be out of range.
     private static final Undo CLEARED = new Cleared();
 
     /** Creates the object through which a map logs its keys. */
@@ -22,12 +24,12 @@ abstract class TreeMapUndo extends CollectionUndo {
         return new OrderedContents<>(map) {
             @Override
             protected void save(K key, UndoLog log) {
-                TreeMapUndo.save(map, key, map.stored(key), log);
+                TreeMapUndo.save(map, key, map.stored(key), ABSENT, log);
             }
 
             @Override
             protected void saveAbsent(K key, UndoLog log) {
-                TreeMapUndo.save(map, key, /* stored= */ null, log);
+                TreeMapUndo.save(map, key, /* stored= */ null, ABSENT_FROM_VIEW, log);
             }
 
             @Override
@@ -38,19 +40,20 @@ abstract class TreeMapUndo extends CollectionUndo {
     }
 
     /** Logs a key's entry, or its absence. */
-    private static <K> void save(TrackedTreeMap<K, ?> map, K key, Map.@Nullable Entry<K, ?> stored, UndoLog log) {
+    private static <K> void save(
+            TrackedTreeMap<K, ?> map, K key, Map.@Nullable Entry<K, ?> stored, Undo ifAbsent, UndoLog log) {
         if (stored == null) {
             log.begin(2, 1);
             log.put(map);
             log.put(key);
             log.put((long) map.size());
-            log.end(ABSENT);
+            log.endChange(ifAbsent);
         } else {
             log.begin(3, 0);
             log.put(map);
             log.put(stored.getKey());
             log.put(stored.getValue());
-            log.end(PRESENT);
+            log.endChange(PRESENT);
         }
     }
 
@@ -59,7 +62,7 @@ abstract class TreeMapUndo extends CollectionUndo {
         log.begin(2, 0);
         log.put(map);
         log.put(copy);
-        log.end(CLEARED);
+        log.endChange(CLEARED);
     }
 
     @SuppressWarnings("unchecked")
@@ -88,12 +91,17 @@ abstract class TreeMapUndo extends CollectionUndo {
 
     private static final class Absent extends TreeMapUndo {
         @Override
+        protected @Nullable Undo repeatsAs() {
+            return this == ABSENT ? this : null;
+        }
+
+        @Override
         protected void undo(UndoLog log) {
             long size = log.takeNumber();
             Object key = log.takeReference();
             TrackedTreeMap<@Nullable Object, @Nullable Object> map = takeMap(log);
-            // If the comparator rejected the key, it was never added.
-            if (map.size() > size) {
+            // Another thread may have removed another key, so the size decides only if the key may have been rejected.
+            if (map.size() > size || (this == ABSENT && size > 0)) {
                 map.remove(key);
             }
         }

@@ -1,0 +1,176 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.internal.ClassCache;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.Buffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the watched objects and logged arrays that code without barriers may have written through references that it
+ * has kept, such as a stored method reference or a static field. It follows all fields of that code's operands, and the
+ * static fields of their classes. The logged fields of woven objects are not followed, since barriers see their uses.
+ */
+final class AliasSearch {
+    private static final int MAX_OPERANDS = 64;
+
+    /** The number of references that the searches of one call follow, the nearest first. */
+    private static final int MAX_WORK = 1 << 16;
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassCache<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            boolean isWoven = ThreadTraits.hasUseBarriers(type);
+            if (isRuntime(type)
+                    || (isWoven && type.isHidden())
+                    || ThreadTraits.of(type).isMeter()
+                    || CacheCodec.covers(type)
+                    || TypeRules.find(type) != null) {
+                return fields;
+            }
+            for (Class<?> each = type; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
+                for (Field field : each.getDeclaredFields()) {
+                    boolean isHidden = isWoven
+                            && (Modifier.isStatic(field.getModifiers()) || Tracked.class.isAssignableFrom(type));
+                    if (!isHidden && FollowedFields.mayLeadToPart(field) && field.trySetAccessible()) {
+                        fields.add(field);
+                    }
+                }
+            }
+            return fields;
+        }
+    };
+
+    private final CallUses uses;
+    private final List<Object> operands = new ArrayList<>(0);
+    private @Nullable Set<Object> reached;
+    private int work;
+
+    AliasSearch(CallUses uses) {
+        this.uses = uses;
+    }
+
+    private static boolean isRuntime(Class<?> type) {
+        return type.getPackageName().equals(AliasSearch.class.getPackageName() + ".collections");
+    }
+
+    /** Notes an operand, or the class of a static method. */
+    void add(Object operand) {
+        if (operand instanceof String || isIncomplete()) {
+            return;
+        }
+        for (int i = operands.size() - 1; i >= Math.max(0, operands.size() - 8); i--) {
+            if (operands.get(i) == operand) {
+                return;
+            }
+        }
+        if (operands.size() == MAX_OPERANDS) {
+            Set<Object> unused = reached();
+        }
+        operands.add(operand);
+    }
+
+    /** Searches from the operands that were added since the last search, and returns the results of all searches. */
+    Set<Object> reached() {
+        if (reached == null) {
+            reached = Collections.newSetFromMap(new IdentityHashMap<>());
+        }
+        Set<Object> found = reached;
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        UndoLog paused = UndoLog.pause();
+        try {
+            for (Object each : operands) {
+                WatchedObject root = uses.find(each);
+                if (root == null || root.group == null) {
+                    search(each, Set.of(), seen, found);
+                } else {
+                    search(each, new HashSet<>(root.group), Collections.newSetFromMap(new IdentityHashMap<>()), found);
+                }
+            }
+        } finally {
+            UndoLog.resume(paused);
+        }
+        operands.clear();
+        return found;
+    }
+
+    /** @param inWindow the objects whose changes by this operand a window has seen */
+    private void search(Object operand, Set<WatchedObject> inWindow, Set<Object> seen, Set<Object> found) {
+        Deque<Object> pending = new ArrayDeque<>(List.of(operand));
+        for (Object next = pending.poll(); next != null && !isIncomplete(); next = pending.poll()) {
+            follow(next, target -> {
+                work++;
+                // Reading the static fields of a class that is merely referred to would initialize that class.
+                if (target == null || target instanceof String || target instanceof Class || !seen.add(target)) {
+                    return;
+                }
+                pending.add(target);
+                WatchedObject watched = uses.find(target);
+                if (watched != null && !inWindow.contains(watched) && !found.contains(watched.object)) {
+                    uses.groupOf(watched).forEach(each -> found.add(each.object));
+                } else if (uses.isLoggedArray(target)) {
+                    found.add(target);
+                }
+            });
+        }
+    }
+
+    /** Returns whether the searches have stopped at their limit. */
+    boolean isIncomplete() {
+        return work > MAX_WORK;
+    }
+
+    private void follow(Object object, Consumer<@Nullable Object> edges) {
+        try {
+            Class<?> type = object instanceof Class<?> named ? named : object.getClass();
+            if (object == type || !(TypeRules.isJdk(type) || type.isArray())) {
+                followFields(object == type ? null : object, type, edges);
+            }
+            if (type.isHidden() && !ThreadTraits.isMarked(type)) {
+                followFields(null, type.getNestHost(), edges);
+            }
+            if (object instanceof Proxy) {
+                edges.accept(Proxy.getInvocationHandler(object));
+            } else if (object instanceof Buffer) {
+                edges.accept(Touches.storage(object));
+            } else if (TypeRules.isJdk(type) || object instanceof Object[] || object instanceof TrackedCollection) {
+                for (Codec<?, ?> each : PartLayout.of(object).codecs()) {
+                    Saved<?, ?> contents = each instanceof ValueCodec ? null : Touch.read(each, object, false);
+                    if (contents != null) {
+                        contents.references(Codec.References.to(edges));
+                    }
+                }
+            }
+        } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
+            // The other objects are still searched.
+        }
+    }
+
+    private static void followFields(@Nullable Object object, Class<?> type, Consumer<@Nullable Object> edges)
+            throws IllegalAccessException {
+        for (Field each : FIELDS.get(type)) {
+            if (object != null || Modifier.isStatic(each.getModifiers())) {
+                edges.accept(each.get(object));
+            }
+        }
+    }
+
+    void clear() {
+        if (reached != null || !operands.isEmpty()) {
+            reached = null;
+            operands.clear();
+            work = 0;
+        }
+    }
+}

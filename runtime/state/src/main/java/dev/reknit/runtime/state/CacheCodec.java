@@ -1,0 +1,82 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.internal.ClassCache;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The codec for a Caffeine cache. It uses only the cache's public map view, because other threads use the nodes and
+ * buffers at any time. The application's Caffeine may be another copy than the runtime's, so it is called by reflection.
+ */
+final class CacheCodec extends Codec<Object, MapCodec.Entries> {
+    /** The end of the package's name. The whole name would be relocated with the agent's own copy. */
+    private static final String PACKAGE = ".benmanes.caffeine.cache";
+
+    private static final ClassValue<Optional<Method>> AS_MAP = new ClassCache<>() {
+        @Override
+        protected Optional<Method> computeValue(Class<?> type) {
+            try {
+                Class<?> cache = Class.forName(type.getPackageName() + ".Cache", false, type.getClassLoader());
+                return cache.isAssignableFrom(type) ? Optional.of(cache.getMethod("asMap")) : Optional.empty();
+            } catch (ReflectiveOperationException unknown) {
+                return Optional.empty();
+            }
+        }
+    };
+
+    private final MapCodec entries = MapCodec.view();
+
+    /** Returns whether a class is that of a cache, or of its map view. */
+    static boolean covers(Class<?> type) {
+        return type.getPackageName().endsWith(PACKAGE)
+                && (ConcurrentMap.class.isAssignableFrom(type)
+                        || AS_MAP.get(type).isPresent());
+    }
+
+    /** Returns the map of a cache or of the JDK's concurrent maps; null for any other object. */
+    @SuppressWarnings("unchecked") // Only its own entries are put into the map.
+    static @Nullable ConcurrentMap<Object, Object> mapOf(Object object) {
+        Class<?> type = object.getClass();
+        if (!(TypeRules.isJdk(type) ? object instanceof ConcurrentMap : covers(type))) {
+            return null;
+        }
+        try {
+            return (ConcurrentMap<Object, Object>)
+                    (object instanceof ConcurrentMap
+                            ? object
+                            : AS_MAP.get(type).orElseThrow().invoke(object));
+        } catch (ReflectiveOperationException failure) {
+            throw new IllegalStateException("asMap() of a " + type.getName() + " failed", failure);
+        }
+    }
+
+    @Override
+    MapCodec.Entries read(Object cache) {
+        return entries.read(Objects.requireNonNull(mapOf(cache)));
+    }
+
+    @Override
+    boolean holds(Object cache, MapCodec.Entries saved, boolean wasRestored) {
+        // A cache may evict a restored entry at once, so it is written only once.
+        return wasRestored || matches(cache, saved);
+    }
+
+    @Override
+    boolean matches(Object cache, MapCodec.Entries saved) {
+        return entries.matches(Objects.requireNonNull(mapOf(cache)), saved);
+    }
+
+    @Override
+    void write(Object cache, MapCodec.Entries saved) {
+        boolean unused = Reverts.entries(
+                Objects.requireNonNull(mapOf(cache)), read(cache).toMap(), saved.toMap());
+    }
+
+    @Override
+    void references(MapCodec.Entries saved, References to) {
+        entries.references(saved, to);
+    }
+}

@@ -1,0 +1,500 @@
+package dev.reknit.runtime.state;
+
+import java.nio.Buffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TransferQueue;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out which changes of copied objects one thread's calls have made themselves. A snapshot shows only that an
+ * object differs, and another thread may be the reason.
+ *
+ * <p><b>Idea.</b> A snapshot is <i>watched</i> if one of its objects, or their holder, is {@linkplain ThreadTraits
+ * written for several threads}. The {@linkplain UseLog use barriers} open a <i>window</i> on a watched object while
+ * other code may write to it, and only the changes within windows are the call's. The JDK's methods write to their
+ * receiver alone. Any other code without barriers is <i>opaque</i>: it may write to the whole <i>group</i> of objects
+ * that its operands lead to, and to each object that it obtains from a getter.
+ *
+ * <p><b>Aliases.</b> Opaque code may have kept a reference from earlier. Its operands are therefore noted, and an
+ * {@link AliasSearch} examines them if a rollback finds a change outside of all windows. If code may write where no
+ * search can follow, the call is <i>blind</i>, and every object that it has read counts as written.
+ *
+ * <p><b>Cost.</b> A window compares its objects twice. Once the windows on an object have cost several times its copy,
+ * a collection is compared only by size and head, and any other window stays open.
+ */
+final class CallUses {
+    /** The references that the windows on one object may compare, and how many copies of it they may cost besides. */
+    private static final int FREE_WORK = 4096;
+
+    private static final int FREE_COPIES = 3;
+
+    /** A comparison of up to this many references costs no more than the call itself. */
+    private static final int SMALL = 8;
+
+    /** An amount of work that keeps a window open. */
+    private static final long PINNED = Long.MAX_VALUE / 2;
+
+    /** The methods of maps and caches that write only the key in their first argument. */
+    private static final Set<String> KEYED = Set.of(
+            "put",
+            "putIfAbsent",
+            "remove",
+            "replace",
+            "merge",
+            "compute",
+            "computeIfAbsent",
+            "computeIfPresent",
+            "get",
+            "invalidate");
+
+    private final UndoLog log;
+    private final List<Window> windows = new ArrayList<>(0);
+    private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
+    private final AliasSearch aliases = new AliasSearch(this);
+    private long clock;
+
+    /** The number of watched objects that {@link #openBehind} has examined. */
+    private long viewWork;
+
+    /** Whether the table of watched objects has grown, which makes it slow to clear. */
+    private boolean isOversized;
+
+    /** Whether operands must be noted, because the call has watched objects or has copied an array. */
+    private boolean isActive;
+
+    /** Whether the innermost announced method may write to its arguments without barriers. */
+    private boolean reportsArguments;
+
+    /** Whether opaque code is running, or has thrown. It may have called the woven code that is running now. */
+    private boolean isInOpaque;
+
+    private boolean isBlind;
+    private boolean hasPassedWoven;
+    private boolean hasWrittenView;
+
+    /**
+     * An open window.
+     *
+     * @param group the object whose group opaque code has received; null for a method of the JDK
+     * @param monitor a synchronized view whose lock section ends with the window; otherwise null
+     */
+    private record Window(
+            List<WatchedSlot> slots,
+            String method,
+            @Nullable WatchedObject group,
+            @Nullable Object monitor) {}
+
+    CallUses(UndoLog log) {
+        this.log = log;
+    }
+
+    // ---- watching
+
+    /** Begins to watch the objects of a new snapshot. */
+    void watch(GraphSnapshot snapshot) {
+        if (isOversized) {
+            watched = new IdentityHashMap<>(2);
+            isOversized = false;
+        }
+        isActive = true;
+        UndoLog paused = UndoLog.pause();
+        try {
+            snapshot.forEachCopy(this::watch);
+        } finally {
+            UndoLog.resume(paused);
+        }
+        snapshot.watchedAt = ++clock;
+    }
+
+    private void watch(List<Saved<?, ?>> copy) {
+        Object object = copy.get(0).object();
+        WatchedObject known = watched.get(object);
+        if (known != null) {
+            known.copiedAgain(copy, ++clock);
+        } else if (!(object instanceof TrackedCollection)) {
+            WatchedObject created = new WatchedObject(copy);
+            watched.put(object, created);
+            if (created.map != null) {
+                watched.putIfAbsent(created.map, created);
+            }
+        }
+    }
+
+    @Nullable
+    WatchedObject find(@Nullable Object object) {
+        return watched.isEmpty() ? null : watched.get(object);
+    }
+
+    /** Notes that a field or a collection hands out an object, which may go to opaque code. */
+    void read(Object object, boolean isByWovenCode) {
+        WatchedObject found = find(object);
+        if (found != null) {
+            found.isRead = true;
+            // Some of the reading methods of these classes change a position or an order.
+            boolean readingWrites = object instanceof Buffer
+                    || object instanceof LinkedHashMap
+                    || (object instanceof Map && !found.traits.isJdk() && !found.traits.isConcurrent());
+            if (readingWrites || !isByWovenCode) {
+                pin(found);
+            } else if (isInOpaque) {
+                openGroup(found);
+            }
+        }
+    }
+
+    /** Notes a receiver with copied fields, or an argument. No barrier reports what the call reads from those. */
+    void readWithoutBarrier(Object object) {
+        WatchedObject found = find(object);
+        if (found != null) {
+            found.isRead = true;
+        }
+    }
+
+    void activate() {
+        isActive = true;
+    }
+
+    // ---- barriers
+
+    int calling(@Nullable Object callee) {
+        int token = token();
+        Class<?> type = callee instanceof Class<?> named ? named : callee == null ? Object.class : callee.getClass();
+        reportsArguments = !ThreadTraits.hasUseBarriers(type);
+        if (callee != null && reportsArguments) {
+            isInOpaque = true;
+            expose(callee);
+        } else if (isActive && callee != null && find(callee) != null && hasJdkContents(callee)) {
+            expose(callee);
+        }
+        return token;
+    }
+
+    /** A woven class may inherit methods of the JDK, which have no barriers. */
+    private static boolean hasJdkContents(Object woven) {
+        Class<?> type = woven.getClass();
+        while (!TypeRules.isJdk(type)) {
+            type = type.getSuperclass();
+        }
+        return type != Object.class && type != Record.class;
+    }
+
+    int writing(@Nullable Object target, @Nullable Object key, String member) {
+        int token = token();
+        reportsArguments = true;
+        if (target != null && !(target instanceof TrackedCollection)) {
+            write(target, key, member);
+        }
+        return token;
+    }
+
+    private void write(Object target, @Nullable Object key, String member) {
+        WatchedObject found = find(target);
+        boolean isAssignment = member.startsWith("=");
+        boolean isJdk = TypeRules.isJdk(target.getClass());
+        if (found != null && (found.map != null || isAssignment || (isJdk && !isView(target)))) {
+            openDirect(found, key, member);
+        } else if (!isJdk && !isAssignment) {
+            if (!PartLayout.hidesTarget(target)) { // A view of a tracked collection logs its changes.
+                int unused = calling(target);
+            }
+        } else if (SynchronizedViews.unwrap(target) != target) {
+            log.sections.locking(target, target);
+            windows.add(new Window(List.of(), "", null, target));
+        } else if (isJdk && isView(target)) {
+            openBehind(target);
+        }
+    }
+
+    void passing(Object argument) {
+        if (reportsArguments) {
+            expose(argument);
+        }
+    }
+
+    /** Hands an object to opaque code. */
+    private void expose(Object object) {
+        hasPassedWoven |= object instanceof Tracked;
+        if (!isActive) {
+            return;
+        }
+        WatchedObject found = find(object);
+        if (found != null) {
+            openGroup(found);
+        } else if (!windows.isEmpty()
+                && (object.getClass().isHidden() || object.getClass().isAnonymousClass())) {
+            abandonMeter(windows.get(windows.size() - 1));
+        }
+        if (TypeRules.isJdk(object.getClass()) && isView(object)) {
+            openBehind(object);
+        }
+        aliases.add(object);
+    }
+
+    /** A meter that runs a function has its window open for long, so its changes are never taken for the call's. */
+    private void abandonMeter(Window window) {
+        if (window.group != null && window.group.traits.isMeter()) {
+            window.slots.forEach(each -> each.openWindows--);
+            window.group.isGroupOpen = false;
+            windows.remove(windows.size() - 1);
+        }
+    }
+
+    void lending(Object object) {
+        WatchedObject found = find(object);
+        if (found != null) {
+            pin(found);
+        }
+        if (!ThreadTraits.hasUseBarriers(object.getClass()) && object != Function.identity()) {
+            isBlind |= PartLayout.of(object).role() != PartLayout.Role.MUTABLE;
+            aliases.add(object);
+        }
+    }
+
+    private int token() {
+        return windows.size() << 1 | (isInOpaque ? 1 : 0);
+    }
+
+    void returned(int token) {
+        isInOpaque = (token & 1) != 0;
+
+        if (windows.size() > token >> 1) {
+            closeFrom(token >> 1);
+        }
+    }
+
+    // ---- windows
+
+    /** Returns whether an object of the JDK may write to another object that it does not expose. */
+    static boolean isView(Object object) {
+        boolean isContainer = object instanceof Collection || object instanceof Map || object instanceof Map.Entry;
+        String name = object.getClass().getName();
+        return object instanceof Buffer
+                || ((isContainer || object instanceof Iterator)
+                        && name.indexOf('$') > 0
+                        && !name.startsWith("java.util.ImmutableCollections")
+                        && !name.startsWith("java.util.Collections$Unmodifiable")
+                        && !name.startsWith("java.util.Collections$Empty"));
+    }
+
+    /** Opens windows on all objects that a view may write to. */
+    private void openBehind(Object view) {
+        hasWrittenView = true;
+        if (watched.isEmpty()) {
+            return;
+        }
+        Class<?> host = view.getClass().getNestHost();
+        boolean isOfHost = Collection.class.isAssignableFrom(host) || Map.class.isAssignableFrom(host);
+        viewWork += watched.size();
+        if (viewWork > FREE_WORK + (long) FREE_COPIES * watched.size()) {
+            isBlind = true;
+            return;
+        }
+        boolean isOfConcurrent = view.getClass().getPackageName().equals("java.util.concurrent");
+        for (WatchedObject each : List.copyOf(watched.values())) {
+            Object object = each.object;
+            boolean isContainer = object instanceof Collection
+                    || object instanceof Map
+                    || object instanceof Map.Entry
+                    || object instanceof Buffer
+                    || object.getClass().isArray();
+            boolean isConcurrent = object.getClass().getPackageName().equals("java.util.concurrent");
+            if (isContainer && (!isOfHost || isOfConcurrent || !isConcurrent)) {
+                openDirect(each, null, "");
+            }
+        }
+    }
+
+    private void openDirect(WatchedObject target, @Nullable Object key, String member) {
+        if (target.isPinned || member.equals("getIfPresent") || member.equals("asMap")) {
+            return;
+        }
+        target.isRead = true;
+        WatchedSlot ofKey =
+                key != null && target.map != null && KEYED.contains(member) ? target.slotOf(key, ++clock) : null;
+        List<WatchedSlot> slots = ofKey != null ? List.of(ofKey) : target.allSlots(++clock);
+        if (member.startsWith("=") && target.object instanceof Tracked) {
+            slots = new ArrayList<>(slots);
+            slots.removeIf(each -> !each.last.isOfField(member));
+        }
+        Object object = target.object;
+        boolean isExhausted =
+                ofKey == null && !charge(target, target.slots.get(0).last.size());
+        boolean countsQuickly = !(object instanceof Queue && target.traits.isConcurrent())
+                || (object instanceof BlockingQueue && !(object instanceof TransferQueue));
+        boolean hasOutline =
+                target.traits.isJdk() && (object instanceof Collection || object instanceof Map) && countsQuickly;
+        open(slots);
+        if (isExhausted && !hasOutline) {
+            target.isPinned = true;
+            return;
+        }
+        if (isExhausted) {
+            slots.get(0).compareOutline();
+        }
+        windows.add(new Window(slots, member, null, null));
+    }
+
+    private void openGroup(WatchedObject root) {
+        if (root.isGroupOpen) {
+            return;
+        }
+        root.isGroupOpen = true;
+        List<WatchedSlot> slots = new ArrayList<>();
+        long size = 0;
+        root.group = groupOf(root);
+        for (WatchedObject each : root.group) {
+            slots.addAll(each.allSlots(++clock));
+
+            size += each.slots.get(0).last.size();
+        }
+        open(slots);
+        if (charge(root, size)) {
+            windows.add(new Window(slots, "", root, null));
+        }
+    }
+
+    private void pin(WatchedObject root) {
+        root.work = PINNED;
+        openGroup(root);
+    }
+
+    /** Returns whether the windows on an object may compare this many further references. */
+    private static boolean charge(WatchedObject target, long size) {
+        target.work += Math.max(0, size - SMALL);
+        return target.work <= FREE_WORK + FREE_COPIES * size;
+    }
+
+    /** Returns an object and the watched objects that it leads to. */
+    List<WatchedObject> groupOf(WatchedObject root) {
+        List<WatchedObject> group = new ArrayList<>(root.group == null ? List.of(root) : root.group);
+        Set<WatchedObject> seen = new HashSet<>(group);
+        Codec.References adding = Codec.References.to(target -> {
+            WatchedObject found = find(target);
+            if (found != null && seen.add(found)) {
+                group.add(found);
+            }
+        });
+        for (int i = 0; i < group.size(); i++) {
+            group.get(i).slots.forEach(each -> each.last.references(adding));
+        }
+        return group;
+    }
+
+    private void open(List<WatchedSlot> slots) {
+        UndoLog paused = UndoLog.pause(); // A comparison may run application code.
+        try {
+            for (WatchedSlot each : slots) {
+                each.observe(++clock, "");
+                each.openWindows++;
+            }
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private void closeFrom(int count) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            for (int i = windows.size() - 1; i >= count; i--) {
+                // An opaque caller may still receive the object of a group, so that window ends with the caller.
+                if (!isInOpaque || windows.get(i).group == null) {
+                    close(windows.remove(i));
+                }
+            }
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private void close(Window window) {
+        if (window.monitor != null) {
+            log.sections.unlocking(window.monitor);
+        }
+        WatchedObject group = window.group;
+        if (group != null && group.work >= PINNED) {
+            return;
+        }
+        for (WatchedSlot each : window.slots) {
+            each.observe(++clock, window.method);
+            each.openWindows--;
+        }
+        if (group != null) {
+            group.isGroupOpen = false;
+        }
+    }
+
+    // ---- rollback
+
+    long tick() {
+        return ++clock;
+    }
+
+    /** Returns whether the call has passed a woven object to opaque code, which may write its fields by reflection. */
+    boolean hasPassedWoven() {
+        return hasPassedWoven || isBlind;
+    }
+
+    /** Returns whether the call may have written through a view of the JDK, such as a key set or a buffer. */
+    boolean mayHaveWrittenView() {
+        return hasWrittenView || isBlind;
+    }
+
+    /** Notes that a collection hands out a view whose writes it cannot log. */
+    void viewRequested() {
+        isActive = true;
+        hasWrittenView |= isInOpaque || !log.scopes().innermost().hasUseBarriers();
+    }
+
+    void goBlind() {
+        isBlind = true;
+    }
+
+    /** Returns the watched objects and arrays that the call may have written outside of its windows. */
+    Set<Object> writtenUnseen() {
+        Set<Object> reached = aliases.reached();
+        for (WatchedObject each : watched.values()) {
+            // Without a result, the data of a concurrent object stays, and any other object is restored.
+            if ((isBlind || (aliases.isIncomplete() && !each.traits.isConcurrent()))
+                    && each.isRead
+                    && !reached.contains(each.object)) {
+                groupOf(each).forEach(member -> reached.add(member.object));
+            }
+        }
+        return reached;
+    }
+
+    boolean isWatching() {
+        return !watched.isEmpty();
+    }
+
+    boolean isLoggedArray(Object object) {
+        return log.arrays().isLogged(object);
+    }
+
+    /** Resets this instance after the outermost scope. */
+    void clear() {
+        isInOpaque = false;
+        isBlind = false;
+        hasPassedWoven = false;
+        hasWrittenView = false;
+        aliases.clear();
+        if (isActive || !windows.isEmpty()) {
+            isActive = false;
+            viewWork = 0;
+            windows.clear();
+            isOversized |= watched.size() > SMALL;
+            watched.clear();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Finds the new objects that an exception carries to the caller, such as a list of validation errors. */
+final class CarriedObjects {
+    /** The number of other objects that are searched, such as records and views. One may lead to the whole state. */
+    private static final int MAX_OTHERS = 1 << 16;
+
+    private CarriedObjects() {}
+
+    /** Returns the mutable values in the fields of an exception and its causes. */
+    static List<Object> roots(Throwable failure) {
+        List<Object> roots = new ArrayList<>(0);
+        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        for (Throwable each = failure; each != null && seen.add(each); each = each.getCause()) {
+            for (Field field : Wrappers.FIELDS.get(each.getClass())) {
+                try {
+                    Object value = FollowedFields.mayLeadToPart(field) ? field.get(each) : null;
+                    if (value != null) {
+                        roots.add(value);
+                    }
+                } catch (IllegalAccessException impossible) {
+                    throw new AssertionError(impossible);
+                }
+            }
+        }
+        return roots;
+    }
+
+    /** Returns the new objects that the roots lead to. The search ends at tracked objects that are not new. */
+    static Set<Object> from(List<Object> roots, Predicate<Marked> isNew) {
+        Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        Deque<Object> pending = new ArrayDeque<>(roots);
+        Codec.References queueing = Codec.References.to(each -> {
+            if (each != null && !PartLayout.of(each).codecs().isEmpty() && seen.add(each)) {
+                pending.add(each);
+            }
+        });
+        int others = 0;
+        for (Object next = pending.poll(); next != null; next = pending.poll()) {
+            if (next instanceof Marked marked ? !(isNew.test(marked) && found.add(next)) : ++others > MAX_OTHERS) {
+                continue;
+            }
+            if (next.getClass().getNestHost() == Collections.class && next instanceof Serializable) {
+                WrappedObjects.of(next).forEach(each -> queueing.element(each, 0));
+            }
+            for (Codec<?, ?> each : PartLayout.of(next).codecs()) {
+                Saved<?, ?> contents =
+                        each == InternalsCodec.INSTANCE ? null : Touch.read(each, next, /* isPart= */ false);
+                if (contents != null) {
+                    contents.references(queueing);
+                }
+            }
+        }
+        return found;
+    }
+}

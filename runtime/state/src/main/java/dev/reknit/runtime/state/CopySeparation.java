@@ -1,0 +1,191 @@
+package dev.reknit.runtime.state;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link Separation} that concerns snapshots. It decides for each copied object whether the snapshot
+ * restores it, only the call's own changes are reverted, or it is left alone.
+ */
+final class CopySeparation {
+    private final UndoLog log;
+    private final CallUses uses;
+
+    /** The oldest copy of each object in the failed scope. */
+    private final Map<Object, Copy> oldest = new IdentityHashMap<>();
+
+    /** The objects that no snapshot may restore. */
+    final Set<Object> left = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** Those of them whose own changes stay too. */
+    private final Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
+    private @Nullable Set<Object> writtenUnseen;
+
+    /** {@code watched} is null if the copy is not watched. */
+    private record Copy(
+            List<Saved<?, ?>> contents,
+            int position,
+            long at,
+            @Nullable WatchedObject watched) {}
+
+    CopySeparation(UndoLog log, int from) {
+        this.log = log;
+        this.uses = log.uses;
+        for (EntryCursor entry = new EntryCursor(log, from); entry.next(); ) {
+            if (entry.undo() == SnapshotUndo.SNAPSHOT && entry.changed() instanceof GraphSnapshot snapshot) {
+                int position = entry.position();
+                snapshot.forEachCopy(copy -> {
+                    Object object = copy.get(0).object();
+                    oldest.put(
+                            object,
+                            new Copy(
+                                    copy,
+                                    position,
+                                    snapshot.watchedAt,
+                                    snapshot.watchedAt == 0 ? null : uses.find(object)));
+                });
+            }
+        }
+    }
+
+    /** Compares the watched objects a last time, and decides on each. */
+    void decide(List<RestoreFailure> failures) {
+        oldest.forEach((object, copy) -> {
+            if (copy.watched != null) {
+                copy.watched.observe(uses.tick());
+                if (isLeft(copy.watched, copy)) {
+                    left.add(object);
+                }
+            }
+        });
+        oldest.values().forEach(copy -> {
+            if (copy.watched != null && copy.watched.group != null) {
+                decideOnGroup(copy.watched, copy.watched.group, copy.at, failures);
+            }
+        });
+        left.addAll(kept);
+    }
+
+    private boolean isLeft(WatchedObject watched, Copy copy) {
+        boolean hasOwn = watched.hasOwnChange(copy.at);
+        if (watched.hasForeignChange(copy.at)) {
+            // The barriers of an array log its writes, and open no window.
+            return !isWrittenUnseen(watched.object) && !(hasOwn && uses.isLoggedArray(watched.object));
+        }
+        return hasOwn
+                ? watched.revertsBySlot()
+                : !(Touch.differs(copy.contents)
+                        && (!watched.traits.isConcurrent() || isWrittenUnseen(watched.object)));
+    }
+
+    private boolean isWrittenUnseen(Object object) {
+        if (writtenUnseen == null) {
+            writtenUnseen = uses.writtenUnseen();
+        }
+        return writtenUnseen.contains(object);
+    }
+
+    /** The members of a group may depend on each other, so opaque code's changes are undone in all of them or in none. */
+    private void decideOnGroup(
+            WatchedObject root, List<WatchedObject> group, long since, List<RestoreFailure> failures) {
+        boolean hasInternals =
+                !root.traits.isJdk() && root.map == null && !ThreadTraits.hasUseBarriers(root.object.getClass());
+        if (!hasInternals || group.stream().noneMatch(each -> each.hasOwnChange(since))) {
+            return;
+        }
+        boolean isShared = root.traits.mayBeService() || group.stream().anyMatch(each -> each.traits.isConcurrent());
+        boolean isLive = isShared && group.stream().anyMatch(each -> showsOtherThread(each, root, since));
+        if (isLive) {
+            group.forEach(each -> kept.add(each.object));
+            failures.add(RestoreFailure.inUse(root.place()));
+        } else {
+            group.stream().filter(each -> !each.traits.isConcurrent()).forEach(each -> left.remove(each.object));
+        }
+    }
+
+    /** A field of a plain object may also change when the call reads the object, as a cached hash code does. */
+    private boolean showsOtherThread(WatchedObject member, WatchedObject root, long since) {
+        return left.contains(member.object)
+                && member.hasForeignChange(since)
+                && (member.traits.isConcurrent() || member.traits.isJdk() || member == root)
+                && !uses.isLoggedArray(member.object)
+                && PartLayout.of(member.object).role() != PartLayout.Role.CONTAINER;
+    }
+
+    /** Returns the watch that separates the call's changes of an object from others; null if a snapshot restores it. */
+    @Nullable
+    WatchedObject separating(Object object) {
+        Copy copy = oldest.get(object);
+        return copy != null && left.contains(object) ? copy.watched : null;
+    }
+
+    /** Returns whether the call's changes of a watched object must stay. */
+    boolean hasConflict(Object object) {
+        Copy copy = oldest.get(object);
+        return copy != null
+                && copy.watched != null
+                && left.contains(object)
+                && (kept.contains(object) || copy.watched.hasConflict(copy.at));
+    }
+
+    /** Returns whether the oldest copy of an object is not watched, and was made at a position or later. */
+    boolean isFirstCopiedFrom(Object object, int position) {
+        Copy copy = oldest.get(object);
+        return copy != null && copy.watched == null && copy.position >= position;
+    }
+
+    /** Leaves an object as it is. */
+    void keep(Object object) {
+        left.add(object);
+        kept.add(object);
+    }
+
+    /** Undoes the call's own changes of the objects that no snapshot restores. */
+    void revert(List<RestoreFailure> failures) {
+        oldest.forEach((object, copy) -> {
+            WatchedObject watched = copy.watched;
+            if (watched != null
+                    && left.contains(object)
+                    && !kept.contains(object)
+                    && !isDerived(object)
+                    && !tryRevert(watched, copy)) {
+                if (watched.map != null && !watched.traits.isJdk()) {
+                    failures.add(RestoreFailure.inUse(watched.place())); // Filling a cache again is harmless.
+                } else {
+                    log.rollback().conflict(object, watched.place());
+                }
+            }
+        });
+    }
+
+    /** A read-only view changes with its collection. */
+    private static boolean isDerived(Object object) {
+        return PartLayout.of(object).role() == PartLayout.Role.CONTAINER && !(object instanceof Map.Entry);
+    }
+
+    private static boolean tryRevert(WatchedObject watched, Copy copy) {
+        try {
+            return watched.revert(copy.contents, copy.at);
+        } catch (RuntimeException rejected) {
+            return false;
+        }
+    }
+
+    /** Lets the watches of an enclosing scope continue from the restored contents. */
+    void restored() {
+        if (log.depth() == 1) {
+            return;
+        }
+        for (Object each : oldest.keySet()) {
+            WatchedObject watched = uses.find(each);
+            if (watched != null && !left.contains(each)) {
+                watched.restored();
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.internal.Internal;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The <i>use barriers</i>, by which woven code reports the objects that it lets other code write, and the locks that it
+ * takes. They separate the writes of a call from those of other threads; see {@link CallUses} and {@link LockSections}.
+ * Each takes the thread's log, and does nothing if that is null. In source form:
+ *
+ * <pre>{@code
+ * int token = UseLog.calling(client, log);
+ * UseLog.passing(counter, log);
+ * client.send(counter);
+ * UseLog.returned(token, log);
+ * }</pre>
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+public final class UseLog {
+    private UseLog() {}
+
+    /**
+     * Called before a method that may lack barriers. Returns the token for {@link #returned}.
+     *
+     * @param callee the receiver, or the class of a static method or constructor
+     */
+    public static int calling(@Nullable Object callee, @Nullable UndoLog log) {
+        return log == null ? 0 : log.uses.calling(callee);
+    }
+
+    /**
+     * Called before a method that may write to its receiver, but passes it to no other code. Returns the token for
+     * {@link #returned}.
+     *
+     * @param target null if the method may write only to its arguments
+     * @param key the method's first argument, or null if that is no object
+     * @param member the name of the method, or "=" and the name of a field that is assigned
+     */
+    public static int writing(@Nullable Object target, @Nullable Object key, String member, @Nullable UndoLog log) {
+        return log == null ? 0 : log.uses.writing(target, key, member);
+    }
+
+    /** Called for an argument of the method that {@link #calling} or {@link #writing} has just announced. */
+    public static void passing(@Nullable Object argument, @Nullable UndoLog log) {
+        if (log != null && argument != null) {
+            log.uses.passing(argument);
+        }
+    }
+
+    /** Called when the announced method has returned. */
+    public static void returned(int token, @Nullable UndoLog log) {
+        if (log != null) {
+            log.uses.returned(token);
+        }
+    }
+
+    /** Called before the JDK receives a function or an object through which it may write at any later time. */
+    public static void lending(@Nullable Object object, @Nullable UndoLog log) {
+        if (log != null && object != null) {
+            log.uses.lending(object);
+        }
+    }
+
+    /** Wraps the supplier of the collection that a collector fills, since it may return an existing collection. */
+    public static <T> @Nullable Supplier<T> supplying(@Nullable Supplier<T> code, @Nullable UndoLog log) {
+        if (code == null || log == null) {
+            return code;
+        }
+        return () -> {
+            T target = code.get();
+            if (!(target instanceof TrackedCollection)) {
+                lending(target, UndoLog.current());
+            }
+            return target;
+        };
+    }
+
+    /** Called before code takes a monitor or a lock. {@code owner} is its receiver, or the lock if it is static. */
+    public static void locking(@Nullable Object lock, Object owner, @Nullable UndoLog log) {
+        if (log != null && lock != null) {
+            log.sections.locking(lock, owner);
+        }
+    }
+
+    /** Called before code releases a monitor or a lock. */
+    public static void unlocking(@Nullable Object lock, @Nullable UndoLog log) {
+        if (log != null && lock != null) {
+            log.sections.unlocking(lock);
+        }
+    }
+
+    // ---- for tracked collections
+
+    /** Reports that an entry's change stays, because another thread has built on it. */
+    @Internal
+    public static void reportConflict(Object changed, UndoLog log) {
+        if (Separation.IS_ON) {
+            log.rollback().conflict(changed, null);
+        }
+    }
+
+    /** Like {@link #reportConflict}, and keeps the collection's older entries too. Returns false if they must be undone anyway. */
+    @Internal
+    public static boolean keepsOverwritten(Object collection, UndoLog log) {
+        reportConflict(collection, log);
+        return Separation.IS_ON && log.rollback().spared.add(collection);
+    }
+
+    /** Notes that a collection hands out a view of the JDK, whose writes it cannot log. */
+    @Internal
+    public static void viewRequested(UndoLog log) {
+        log.uses.viewRequested();
+    }
+
+    /** Returns whether the failed call may have written through such a view. */
+    @Internal
+    public static boolean mayHaveWrittenView(UndoLog log) {
+        return log.uses.mayHaveWrittenView();
+    }
+}
