@@ -3,7 +3,10 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.StackEffects;
 import dev.reknit.weaver.track.TouchRules.Barrier;
+import java.util.HashSet;
+import java.util.Set;
 import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -45,6 +48,9 @@ final class Barriers extends Operands {
 
     /** Whether the previous call returned a collector that creates its collection, as in {@code collect(toList())}. */
     private boolean followsNewCollector;
+
+    private final Set<Label> catchBlocks = new HashSet<>();
+    private boolean beginsCatchBlock;
 
     /**
      * The method that gets barriers.
@@ -112,6 +118,35 @@ final class Barriers extends Operands {
                 emit.reportParameter(local);
             }
             local += each.getSize();
+        }
+    }
+
+    /** Returns false in the dry run, so that these barriers alone give no method a second body. */
+    private boolean reportsUsesInScope() {
+        return body.log() >= 0 && touchRules.reportsUses();
+    }
+
+    // ---- catch blocks
+
+    @Override
+    public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
+        super.visitTryCatchBlock(start, end, handler, type);
+        if (type != null && body.checkpointed() && reportsUsesInScope()) {
+            catchBlocks.add(handler);
+        }
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+        super.visitLabel(label);
+        beginsCatchBlock = catchBlocks.contains(label);
+    }
+
+    @Override
+    public void visitFrame(int kind, int localCount, Object[] locals, int stackCount, Object[] stack) {
+        super.visitFrame(kind, localCount, locals, stackCount, stack);
+        if (beginsCatchBlock) {
+            emit.uses.caught();
         }
     }
 
@@ -232,7 +267,12 @@ final class Barriers extends Operands {
             case Opcodes.IASTORE, Opcodes.FASTORE, Opcodes.AASTORE, Opcodes.BASTORE, Opcodes.CASTORE, Opcodes.SASTORE ->
                 beforeElementWrite(/* valueSlots= */ 1);
             case Opcodes.LASTORE, Opcodes.DASTORE -> beforeElementWrite(/* valueSlots= */ 2);
-            case Opcodes.ARETURN -> saveReturnedArray();
+            case Opcodes.ARETURN -> {
+                saveReturnedArray();
+                if (reportsUsesInScope() && !Escapes.isValue(Type.getReturnType(body.descriptor()))) {
+                    emit.uses.returning();
+                }
+            }
             default -> {}
         }
         super.visitInsn(opcode);

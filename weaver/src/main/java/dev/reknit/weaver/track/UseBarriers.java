@@ -110,6 +110,16 @@ final class UseBarriers {
         call("returned", "I", "V");
     }
 
+    /** Reports the result on top of the stack. */
+    void returning() {
+        code.visitInsn(Opcodes.DUP);
+        call("returning", OBJECT, "V");
+    }
+
+    void caught() {
+        call("caught", "", "V");
+    }
+
     /** Reports the lock on top of the stack, and pops it. */
     void locking(boolean hasThis) {
         if (hasThis) {

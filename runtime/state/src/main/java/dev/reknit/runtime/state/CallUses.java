@@ -115,6 +115,10 @@ final class CallUses {
             UndoLog.resume(paused);
         }
         snapshot.watchedAt = ++clock;
+        WatchedObject root = find(snapshot.root());
+        if (root != null) {
+            root.isRoot = true;
+        }
     }
 
     private void watch(List<Saved<?, ?>> copy) {
@@ -136,8 +140,8 @@ final class CallUses {
         return watched.isEmpty() ? null : watched.get(object);
     }
 
-    /** Notes that a field or a collection hands out an object, which may go to opaque code. */
-    void read(Object object, boolean isByWovenCode) {
+    /** Notes that an object is read. Only woven code reads a field, but a collection may hand it to opaque code. */
+    void read(Object object, boolean isByWovenCode, boolean isFromField) {
         WatchedObject found = find(object);
         if (found != null) {
             found.isRead = true;
@@ -147,7 +151,7 @@ final class CallUses {
                     || (object instanceof Map && !found.traits.isJdk() && !found.traits.isConcurrent());
             if (readingWrites || !isByWovenCode) {
                 pin(found);
-            } else if (isInOpaque) {
+            } else if (isInOpaque && !isFromField) {
                 openGroup(found);
             }
         }
@@ -222,6 +226,12 @@ final class CallUses {
         }
     }
 
+    void returning(Object result) {
+        if (isInOpaque) {
+            expose(result);
+        }
+    }
+
     /** Hands an object to opaque code. */
     private void expose(Object object) {
         hasPassedWoven |= object instanceof Tracked;
@@ -261,7 +271,7 @@ final class CallUses {
         }
     }
 
-    private int token() {
+    int token() {
         return windows.size() << 1 | (isInOpaque ? 1 : 0);
     }
 
@@ -464,10 +474,11 @@ final class CallUses {
     Set<Object> writtenUnseen() {
         Set<Object> reached = aliases.reached();
         for (WatchedObject each : watched.values()) {
-            // Without a result, the data of a concurrent object stays, and any other object is restored.
-            if ((isBlind || (aliases.isIncomplete() && !each.traits.isConcurrent()))
-                    && each.isRead
-                    && !reached.contains(each.object)) {
+            // A mapper may fill the plain objects of a woven one by reflection. In doubt, only concurrent data stays.
+            boolean isInDoubt = (each.isRead && aliases.isIncomplete()) || (hasPassedWoven && each.isRoot);
+            boolean mayBeWritten = (isBlind && each.isRead)
+                    || (isInDoubt && groupOf(each).stream().noneMatch(member -> member.traits.isConcurrent()));
+            if (mayBeWritten && !reached.contains(each.object)) {
                 groupOf(each).forEach(member -> reached.add(member.object));
             }
         }

@@ -54,7 +54,7 @@ final class CopySeparation {
     }
 
     /** Compares the watched objects a last time, and decides on each. */
-    void decide(List<RestoreFailure> failures) {
+    void decide(List<RestoreFailure> failures, List<Touch> touched) {
         oldest.forEach((object, copy) -> {
             if (copy.watched != null) {
                 copy.watched.observe(uses.tick());
@@ -68,6 +68,12 @@ final class CopySeparation {
                 decideOnGroup(copy.watched, copy.watched.group, copy.at, failures);
             }
         });
+        for (Touch each : touched) { // A touch may be older than the snapshot, and also has the logged fields.
+            Copy copy = oldest.get(each.object);
+            if (each.reported && copy != null && copy.watched != null && !copy.watched.hasForeignChange(copy.at)) {
+                left.remove(each.object);
+            }
+        }
         left.addAll(kept);
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of an object graph that can be restored in place.
@@ -101,6 +102,12 @@ final class GraphSnapshot extends Several {
                 from = i;
             }
         }
+    }
+
+    /** Returns the object that was saved first; null if there is none. */
+    @Nullable
+    Object root() {
+        return all.isEmpty() ? null : all.get(0).object();
     }
 
     /** Returns this snapshot without some objects. */

@@ -79,6 +79,7 @@ final class LogScope extends CopyingScope {
     private int arrayEntriesBefore;
     int sectionsBefore;
     int heldLocksBefore;
+    int useToken;
 
     /** The id of the enclosing scope, and the mark that new objects get there. The log resumes both on closing. */
     private long outerEpoch;
@@ -129,6 +130,7 @@ final class LogScope extends CopyingScope {
         startPosition = log.mark();
         sectionsBefore = log.sections.count();
         heldLocksBefore = log.sections.heldCount();
+        useToken = log.uses.token();
         arrayEntriesBefore = log.arrays().entryCount();
 
         copied = null;

@@ -120,7 +120,7 @@ final class Separation {
 
     /** Decides which entries and copies stay, and reverts the separated changes. The log is paused. */
     void decide(List<RestoreFailure> failures, List<Touch> touched) {
-        copies.decide(failures);
+        copies.decide(failures, touched);
         forEachInSection(this::examine);
         sections.forEach(this::examineChangedCopies);
         examineNewObjects();

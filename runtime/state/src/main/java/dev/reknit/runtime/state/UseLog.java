@@ -56,6 +56,20 @@ public final class UseLog {
         }
     }
 
+    /** Called before a woven method returns an object, since its caller may lack barriers. */
+    public static void returning(@Nullable Object result, @Nullable UndoLog log) {
+        if (log != null && result != null) {
+            log.uses.returning(result);
+        }
+    }
+
+    /** Called when a checkpointed method has caught an exception, which has ended the methods that it had announced. */
+    public static void caught(@Nullable UndoLog log) {
+        if (log != null) {
+            log.uses.returned(log.scopes().innermost().useToken);
+        }
+    }
+
     /** Called before the JDK receives a function or an object through which it may write at any later time. */
     public static void lending(@Nullable Object object, @Nullable UndoLog log) {
         if (log != null && object != null) {

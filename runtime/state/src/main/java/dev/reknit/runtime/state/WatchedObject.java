@@ -30,6 +30,9 @@ final class WatchedObject {
     /** Whether the call has obtained this object, or one that leads to it. */
     boolean isRead;
 
+    /** Whether a snapshot has begun at this object. */
+    boolean isRoot;
+
     /** Whether a window stays open until the outermost call ends. */
     boolean isPinned;
 
