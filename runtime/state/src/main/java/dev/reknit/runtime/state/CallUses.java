@@ -61,7 +61,7 @@ final class CallUses {
     private final UndoLog log;
     private final List<Window> windows = new ArrayList<>(0);
     private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
-    private final AliasSearch aliases = new AliasSearch(this);
+    private final List<WatchedObject> views = new ArrayList<>(0); private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
 
     /** The number of watched objects that {@link #openBehind} has examined. */
@@ -128,7 +128,7 @@ final class CallUses {
             known.copiedAgain(copy, ++clock);
         } else if (!(object instanceof TrackedCollection)) {
             WatchedObject created = new WatchedObject(copy);
-            watched.put(object, created);
+            watched.put(object, created); if (created.traits.isJdk() && isView(object)) { views.add(created); }
             if (created.map != null) {
                 watched.putIfAbsent(created.map, created);
             }
@@ -485,7 +485,10 @@ final class CallUses {
         return reached;
     }
 
-    boolean isWatching() {
+    /** Lets the watched views continue from their current contents, since a rollback may have restored their sources. */
+void viewsRestored() { for (WatchedObject each : views) { each.restored(); } }
+
+boolean isWatching() {
         return !watched.isEmpty();
     }
 
@@ -503,7 +506,7 @@ final class CallUses {
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             viewWork = 0;
-            windows.clear();
+            windows.clear(); views.clear();
             isOversized |= watched.size() > SMALL;
             watched.clear();
         }
