@@ -24,7 +24,7 @@ public final class Interleavings {
 
     public static void main(String[] args) throws Exception {
         Reknit.addListener(event -> {
-            if (event.eventCode().name().equals("ROLLBACK_CONFLICT")) {
+            if (event.eventCode().name().matches("ROLLBACK_CONFLICT|STATE_RESTORED_IN_PART")) {
                 hasEvent = true;
             }
         });

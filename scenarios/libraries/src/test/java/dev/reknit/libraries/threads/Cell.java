@@ -23,6 +23,8 @@ record Cell(Shape shape, Use use, Order order) {
         /** The other thread's write is kept, and both the failure and an event report the conflict. */
         REPORTED(true),
         WARNED(true),
+/** A limit that the reference names. */
+ERASED_IN_DATA_RACE(true),
         /** A conflict is reported, although only one thread wrote. */
         FALSE_CONFLICT(false),
         SILENTLY_WRONG(false),
@@ -81,7 +83,7 @@ record Cell(Shape shape, Use use, Order order) {
                 shape.holder(),
                 use.name(),
                 order.name(),
-                shape.other().name(),
+                (shape.other().isAnnotated() ? Other.ANNOTATED : shape.other()).name(),
                 String.valueOf(shape.isDurable()));
     }
 
@@ -90,8 +92,7 @@ record Cell(Shape shape, Use use, Order order) {
             return Verdict.BROKEN;
         }
         long returned = order == Order.NEVER ? 0 : OTHER_AMOUNT;
-        if (outcome.first() < returned && shape.other() == Other.ANNOTATED) {
-            return Verdict.ERASES_ANNOTATED;
+        if (outcome.first() < returned && shape.other().isAnnotated()) { return shape.hasDataRace() && use == Use.SAME_KEY ? Verdict.ERASED_IN_DATA_RACE : Verdict.ERASES_ANNOTATED;
         }
         if (outcome.first() < returned && use != Use.SAME_KEY) {
             return Verdict.ERASES_UNWRITTEN;

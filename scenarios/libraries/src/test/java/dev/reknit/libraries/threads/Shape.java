@@ -43,8 +43,11 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         ANNOTATED,
         PLAIN,
         SYNCHRONIZED,
-        OWN_LOCK
-    }
+        OWN_LOCK,
+/** A second caller, of a bean whose methods are synchronized. */
+ANNOTATED_SYNCHRONIZED;
+
+boolean isAnnotated() { return this == ANNOTATED || this == ANNOTATED_SYNCHRONIZED; } }
 
     /** What the failing call does with the state. The other thread adds to key 0. */
     enum Use {
@@ -80,7 +83,7 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         boolean variesAccess = kind.isPrimitive()
                 || List.of(StateKind.ATOMIC_LONG, StateKind.ARRAY, StateKind.CONCURRENT_MAP)
                         .contains(kind);
-        return !isRefused && (kind.canBeDurable() || !isDurable()) && (access == Access.PRIVATE || variesAccess);
+        return (isBean() || other != Other.ANNOTATED_SYNCHRONIZED) && !isRefused && (kind.canBeDurable() || !isDurable()) && (access == Access.PRIVATE || variesAccess);
     }
 
     /** Returns whether the holder is durable. */
@@ -92,10 +95,12 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         return place == Place.WOVEN_BEAN || place == Place.UNWOVEN_BEAN;
     }
 
-    /** A bean that is injected into a durable object is not its state, so a write to it need not be undone. */
+    /** A bean that is injected into a durable object is not state, nor are the entries of a Guava cache. */
     boolean isState() {
-        return !(isBean() && call.isDurable);
-    }
+        return !(isBean() && call.isDurable) && kind != StateKind.GUAVA; }
+
+/** Returns whether two callers share a bean's array or map without any lock, which is a data race without Reknit too. */
+boolean hasDataRace() { return place == Place.WOVEN_BEAN && other == Other.ANNOTATED && List.of(StateKind.ARRAY, StateKind.HASH_MAP).contains(kind); }
 
     List<Use> uses() {
         return kind.elements.isEmpty()
@@ -151,7 +156,7 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         } else {
             lines.add("@org.springframework.beans.factory.annotation.Autowired " + modifier() + holder() + " holder;");
         }
-        if (isBean() && other == Other.ANNOTATED) {
+        if (isBean() && other.isAnnotated()) {
             lines.add(call.annotation + "public void other() { holder.other(); }");
         }
         for (Use use : uses()) {
@@ -217,7 +222,7 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
     }
 
     private String monitor() {
-        return other == Other.SYNCHRONIZED ? "synchronized " : "";
+        return other == Other.SYNCHRONIZED || other == Other.ANNOTATED_SYNCHRONIZED ? "synchronized " : "";
     }
 
     private String modifier() {
