@@ -42,7 +42,11 @@ final class AliasSearch {
             for (Class<?> each = type; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
                 for (Field field : each.getDeclaredFields()) {
                     boolean isHidden = isWoven
-                            && (Modifier.isStatic(field.getModifiers()) || Tracked.class.isAssignableFrom(type));
+                            && (Modifier.isStatic(field.getModifiers())
+                                    || (Tracked.class.isAssignableFrom(type)
+                                            && (Modifier.isPrivate(field.getModifiers())
+                                                    || TrackedFields.of(each)
+                                                            .logs(field, /* hasUnwovenSubclass= */ false))));
                     if (!isHidden && FollowedFields.mayLeadToPart(field) && field.trySetAccessible()) {
                         fields.add(field);
                     }

@@ -61,7 +61,8 @@ final class CallUses {
     private final UndoLog log;
     private final List<Window> windows = new ArrayList<>(0);
     private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
-    private final List<WatchedObject> views = new ArrayList<>(0); private final AliasSearch aliases = new AliasSearch(this);
+    private final List<WatchedObject> views = new ArrayList<>(0);
+    private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
 
     /** The number of watched objects that {@link #openBehind} has examined. */
@@ -101,8 +102,8 @@ final class CallUses {
 
     // ---- watching
 
-    /** Begins to watch the objects of a new snapshot. */
-    void watch(GraphSnapshot snapshot) {
+    /** Begins to watch the objects of a new snapshot, or only the woven ones and the arrays. */
+    void watch(GraphSnapshot snapshot, boolean onlyFields) {
         if (isOversized) {
             watched = new IdentityHashMap<>(2);
             isOversized = false;
@@ -110,7 +111,7 @@ final class CallUses {
         isActive = true;
         UndoLog paused = UndoLog.pause();
         try {
-            snapshot.forEachCopy(this::watch);
+            snapshot.forEachCopy(copy -> watch(copy, onlyFields));
         } finally {
             UndoLog.resume(paused);
         }
@@ -121,14 +122,19 @@ final class CallUses {
         }
     }
 
-    private void watch(List<Saved<?, ?>> copy) {
+    private void watch(List<Saved<?, ?>> copy, boolean onlyFields) {
         Object object = copy.get(0).object();
         WatchedObject known = watched.get(object);
         if (known != null) {
             known.copiedAgain(copy, ++clock);
-        } else if (!(object instanceof TrackedCollection)) {
+        } else if (onlyFields
+                ? object instanceof Tracked || object.getClass().isArray()
+                : !(object instanceof TrackedCollection)) {
             WatchedObject created = new WatchedObject(copy);
-            watched.put(object, created); if (created.traits.isJdk() && isView(object)) { views.add(created); }
+            watched.put(object, created);
+            if (created.traits.isJdk() && isView(object)) {
+                views.add(created);
+            }
             if (created.map != null) {
                 watched.putIfAbsent(created.map, created);
             }
@@ -206,7 +212,9 @@ final class CallUses {
         WatchedObject found = find(target);
         boolean isAssignment = member.startsWith("=");
         boolean isJdk = TypeRules.isJdk(target.getClass());
-        if (found != null && (found.map != null || isAssignment || (isJdk && !isView(target)))) {
+        if (found != null && isAssignment && target instanceof Tracked) {
+            openField(found, member);
+        } else if (found != null && (found.map != null || isAssignment || (isJdk && !isView(target)))) {
             openDirect(found, key, member);
         } else if (!isJdk && !isAssignment) {
             if (!PartLayout.hidesTarget(target)) { // A view of a tracked collection logs its changes.
@@ -325,6 +333,20 @@ final class CallUses {
         }
     }
 
+    /** Opens a window on a copied field. In a loop, it soon stays open, since it costs far more than the assignment. */
+    private void openField(WatchedObject target, String assignment) {
+        for (int i = 0; i < target.slots.size(); i++) {
+            WatchedSlot slot = target.slots.get(i);
+            if (slot.assignments <= SMALL && slot.last.isOfField(assignment)) {
+                List<WatchedSlot> slots = List.of(slot);
+                open(slots);
+                if (++slot.assignments <= SMALL) {
+                    windows.add(new Window(slots, "", null, null));
+                }
+            }
+        }
+    }
+
     private void openDirect(WatchedObject target, @Nullable Object key, String member) {
         if (target.isPinned || member.equals("getIfPresent") || member.equals("asMap")) {
             return;
@@ -333,10 +355,7 @@ final class CallUses {
         WatchedSlot ofKey =
                 key != null && target.map != null && KEYED.contains(member) ? target.slotOf(key, ++clock) : null;
         List<WatchedSlot> slots = ofKey != null ? List.of(ofKey) : target.allSlots(++clock);
-        if (member.startsWith("=") && target.object instanceof Tracked) {
-            slots = new ArrayList<>(slots);
-            slots.removeIf(each -> !each.last.isOfField(member));
-        }
+
         Object object = target.object;
         boolean isExhausted =
                 ofKey == null && !charge(target, target.slots.get(0).last.size());
@@ -486,9 +505,13 @@ final class CallUses {
     }
 
     /** Lets the watched views continue from their current contents, since a rollback may have restored their sources. */
-void viewsRestored() { for (WatchedObject each : views) { each.restored(); } }
+    void viewsRestored() {
+        for (WatchedObject each : views) {
+            each.restored();
+        }
+    }
 
-boolean isWatching() {
+    boolean isWatching() {
         return !watched.isEmpty();
     }
 
@@ -506,7 +529,8 @@ boolean isWatching() {
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             viewWork = 0;
-            windows.clear(); views.clear();
+            windows.clear();
+            views.clear();
             isOversized |= watched.size() > SMALL;
             watched.clear();
         }

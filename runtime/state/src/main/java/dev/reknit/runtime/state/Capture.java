@@ -49,6 +49,9 @@ final class Capture implements Codec.References {
     /** Whether a service in a field of the receiver counts too. Those of a durable object are not state. */
     boolean watchesServices;
 
+    /** Whether such a receiver, or a woven object in one of its fields, has fields that are copied instead of logged. */
+    boolean hasCopiedFields;
+
     // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
 
     /** The path of the referrer; null while the roots are added. */
@@ -147,6 +150,7 @@ final class Capture implements Codec.References {
         }
         saved.add(new Saved<>(codec, object, contents, found.place()));
         ThreadTraits traits = ThreadTraits.of(object.getClass());
+        hasCopiedFields |= watchesServices && object instanceof Tracked && isInReceiver(found.place());
         isConcurrent |= traits.isConcurrent()
                 || (watchesServices && traits.mayBeService() && isInReceiver(found.place()))
                 || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());

@@ -78,8 +78,10 @@ final class CopySeparation {
     }
 
     private boolean isLeft(WatchedObject watched, Copy copy) {
-        if (SynchronizedViews.unwrap(watched.object) != watched.object) { return true; // The collection behind the view has logged the changes.
-} boolean hasOwn = watched.hasOwnChange(copy.at);
+        if (SynchronizedViews.unwrap(watched.object) != watched.object) {
+            return true; // The collection behind the view has logged the changes.
+        }
+        boolean hasOwn = watched.hasOwnChange(copy.at);
         if (watched.hasForeignChange(copy.at)) {
             // The barriers of an array log its writes, and open no window.
             return !isWrittenUnseen(watched.object) && !(hasOwn && uses.isLoggedArray(watched.object));
@@ -137,7 +139,8 @@ final class CopySeparation {
         return copy != null
                 && copy.watched != null
                 && left.contains(object)
-                && !isDerived(object) && (kept.contains(object) || copy.watched.hasConflict(copy.at));
+                && !isDerived(object)
+                && (kept.contains(object) || copy.watched.hasConflict(copy.at));
     }
 
     /** Returns whether the oldest copy of an object is not watched, and was made at a position or later. */
@@ -172,7 +175,8 @@ final class CopySeparation {
 
     /** A read-only view changes with its collection, and so does a synchronized view of a tracked one. */
     private static boolean isDerived(Object object) {
-        return SynchronizedViews.unwrap(object) != object || (PartLayout.of(object).role() == PartLayout.Role.CONTAINER && !(object instanceof Map.Entry));
+        return SynchronizedViews.unwrap(object) != object
+                || (PartLayout.of(object).role() == PartLayout.Role.CONTAINER && !(object instanceof Map.Entry));
     }
 
     private static boolean tryRevert(WatchedObject watched, Copy copy) {
@@ -193,6 +197,7 @@ final class CopySeparation {
             if (watched != null && !left.contains(each)) {
                 watched.restored();
             }
-        } uses.viewsRestored();
+        }
+        uses.viewsRestored();
     }
 }

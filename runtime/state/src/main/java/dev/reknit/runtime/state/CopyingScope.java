@@ -230,8 +230,10 @@ abstract class CopyingScope extends Scope {
         if (!snapshot.isEmpty()) {
             logSnapshot(snapshot);
             // A replay must roll back as the original call has, which may have been that of an earlier release.
-            if (capture.isConcurrent && hasUseBarriers() && !log.touches().isInReplayableCall()) {
-                log.uses.watch(snapshot);
+            if ((capture.isConcurrent || capture.hasCopiedFields)
+                    && hasUseBarriers()
+                    && !log.touches().isInReplayableCall()) {
+                log.uses.watch(snapshot, /* onlyFields= */ !capture.isConcurrent);
             }
         }
     }

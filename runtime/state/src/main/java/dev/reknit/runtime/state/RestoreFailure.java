@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.StateRestoreException;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.RollbackConflicts;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -45,7 +45,7 @@ record RestoreFailure(
                         .filter(each -> each.reason.equals(CONFLICT))
                         .toList());
         if (!conflicts.isEmpty()) {
-            RollbackConflicts.report(site, conflicts, cause);
+            Environment.current().reportRollbackConflict(site, conflicts, cause);
         }
         return !conflicts.isEmpty();
     }

@@ -29,6 +29,7 @@ final class WatchedSlot {
     long overwrittenAt;
 
     int openWindows;
+    int assignments;
 
     /** The size and head of a collection, which are compared in place of {@link #last}; null while that is current. */
     private @Nullable List<Integer> outline;

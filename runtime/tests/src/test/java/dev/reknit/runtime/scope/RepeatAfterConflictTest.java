@@ -20,7 +20,6 @@ import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event.AttemptFailed;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.RollbackConflicts;
 import dev.reknit.testkit.RecordedEvents;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +99,8 @@ class RepeatAfterConflictTest {
         private void check(String name, Consumer<Runnable> form) {
             assertThat(attempts(form, this::conflict)).as(name).isOne();
             Runnable elsewhere = () -> CompletableFuture.runAsync(
-                            () -> RollbackConflicts.report(site, "orders", reused), task -> new Thread(task).start())
+                            () -> Environment.current().reportRollbackConflict(site, "orders", reused),
+                            task -> new Thread(task).start())
                     .join();
             if (!name.equals("result")) {
                 assertThat(attempts(form, elsewhere))
@@ -132,7 +132,7 @@ class RepeatAfterConflictTest {
 
         /** Reports a conflict whose exception the policies never see. */
         private void conflict() {
-            RollbackConflicts.report(site, "orders", null);
+            Environment.current().reportRollbackConflict(site, "orders", null);
         }
 
         /** Counts the attempts of a call whose first attempt fails after an action. */

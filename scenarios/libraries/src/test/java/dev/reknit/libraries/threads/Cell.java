@@ -23,8 +23,8 @@ record Cell(Shape shape, Use use, Order order) {
         /** The other thread's write is kept, and both the failure and an event report the conflict. */
         REPORTED(true),
         WARNED(true),
-/** A limit that the reference names. */
-ERASED_IN_DATA_RACE(true),
+        /** A limit that the reference names. */
+        ERASED_IN_DATA_RACE(true),
         /** A conflict is reported, although only one thread wrote. */
         FALSE_CONFLICT(false),
         SILENTLY_WRONG(false),
@@ -92,7 +92,8 @@ ERASED_IN_DATA_RACE(true),
             return Verdict.BROKEN;
         }
         long returned = order == Order.NEVER ? 0 : OTHER_AMOUNT;
-        if (outcome.first() < returned && shape.other().isAnnotated()) { return shape.hasDataRace() && use == Use.SAME_KEY ? Verdict.ERASED_IN_DATA_RACE : Verdict.ERASES_ANNOTATED;
+        if (outcome.first() < returned && shape.other().isAnnotated()) {
+            return shape.hasDataRace() && use == Use.SAME_KEY ? Verdict.ERASED_IN_DATA_RACE : Verdict.ERASES_ANNOTATED;
         }
         if (outcome.first() < returned && use != Use.SAME_KEY) {
             return Verdict.ERASES_UNWRITTEN;
@@ -113,6 +114,11 @@ ERASED_IN_DATA_RACE(true),
         if (isUndone || (isKept && !shape.isState())) {
             return Verdict.RIGHT;
         }
-        return isWarned && bothWrite ? Verdict.WARNED : Verdict.SILENTLY_WRONG;
+        if (isWarned && bothWrite) {
+            return Verdict.WARNED;
+        }
+        return shape.hasDataRace() && use == Use.SAME_KEY && order == Order.AFTER
+                ? Verdict.ERASED_IN_DATA_RACE
+                : Verdict.SILENTLY_WRONG;
     }
 }

@@ -44,10 +44,13 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         PLAIN,
         SYNCHRONIZED,
         OWN_LOCK,
-/** A second caller, of a bean whose methods are synchronized. */
-ANNOTATED_SYNCHRONIZED;
+        /** A second caller, of a bean whose methods are synchronized. */
+        ANNOTATED_SYNCHRONIZED;
 
-boolean isAnnotated() { return this == ANNOTATED || this == ANNOTATED_SYNCHRONIZED; } }
+        boolean isAnnotated() {
+            return this == ANNOTATED || this == ANNOTATED_SYNCHRONIZED;
+        }
+    }
 
     /** What the failing call does with the state. The other thread adds to key 0. */
     enum Use {
@@ -83,7 +86,10 @@ boolean isAnnotated() { return this == ANNOTATED || this == ANNOTATED_SYNCHRONIZ
         boolean variesAccess = kind.isPrimitive()
                 || List.of(StateKind.ATOMIC_LONG, StateKind.ARRAY, StateKind.CONCURRENT_MAP)
                         .contains(kind);
-        return (isBean() || other != Other.ANNOTATED_SYNCHRONIZED) && !isRefused && (kind.canBeDurable() || !isDurable()) && (access == Access.PRIVATE || variesAccess);
+        return (isBean() || other != Other.ANNOTATED_SYNCHRONIZED)
+                && !isRefused
+                && (kind.canBeDurable() || !isDurable())
+                && (access == Access.PRIVATE || variesAccess);
     }
 
     /** Returns whether the holder is durable. */
@@ -97,10 +103,14 @@ boolean isAnnotated() { return this == ANNOTATED || this == ANNOTATED_SYNCHRONIZ
 
     /** A bean that is injected into a durable object is not state, nor are the entries of a Guava cache. */
     boolean isState() {
-        return !(isBean() && call.isDurable) && kind != StateKind.GUAVA; }
+        return !(isBean() && call.isDurable) && kind != StateKind.GUAVA;
+    }
 
-/** Returns whether two callers share a bean's array or map without any lock, which is a data race without Reknit too. */
-boolean hasDataRace() { return place == Place.WOVEN_BEAN && other == Other.ANNOTATED && List.of(StateKind.ARRAY, StateKind.HASH_MAP).contains(kind); }
+    /** Returns whether both threads use an array or a map without a common lock, which is a data race without Reknit too. */
+    boolean hasDataRace() {
+        return (other == Other.PLAIN || (place == Place.WOVEN_BEAN && other == Other.ANNOTATED))
+                && List.of(StateKind.ARRAY, StateKind.HASH_MAP).contains(kind);
+    }
 
     List<Use> uses() {
         return kind.elements.isEmpty()
