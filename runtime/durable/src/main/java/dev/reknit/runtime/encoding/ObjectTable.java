@@ -600,7 +600,10 @@ public final class ObjectTable extends Numbers {
      */
     public boolean isChanged(Object object, boolean otherwise) {
         if (needsComparison(object)) {
-            return compared.isChanged(trial, object, otherwise);
+            Object backing = Serializers.of(object).shown(object); // A view changes with its collection.
+            return backing == null
+                    ? compared.isChanged(trial, object, otherwise)
+                    : needsComparison(backing) && isChanged(backing, otherwise);
         }
         // For a concurrent map whose key set was handed out, the size serves as the fingerprint.
         boolean isChangedThroughKeySet = KeyCount.isKept(object) && KeyCount.takeChanged(object);

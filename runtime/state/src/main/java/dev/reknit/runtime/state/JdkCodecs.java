@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.state.ElementsCodec.Asks;
 import dev.reknit.runtime.state.TypeRules.Reach;
 import java.lang.reflect.Array;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,7 @@ enum JdkCodecs {
             java.util.concurrent.LinkedBlockingDeque java.util.concurrent.ArrayBlockingQueue
             java.util.concurrent.LinkedTransferQueue java.util.concurrent.SynchronousQueue
             """),
+    LIFO_QUEUE(Reach.EXACT, "java.util.Collections$AsLIFOQueue"),
     ORDERED(Reach.EXACT, """
             java.util.PriorityQueue java.util.concurrent.PriorityBlockingQueue java.util.concurrent.DelayQueue
             java.util.TreeSet java.util.concurrent.ConcurrentSkipListSet
@@ -130,6 +132,8 @@ enum JdkCodecs {
                         (array, saved) -> System.arraycopy(saved, 0, array, 0, Array.getLength(saved)));
             case LIST -> ElementsCodec.list();
             case QUEUE -> ElementsCodec.collection(Asks.NOTHING);
+            case LIFO_QUEUE ->
+                ElementsCodec.<Collection<@Nullable Object>>slots(Collection::toArray, JdkCodecs::pushAll);
             case ORDERED -> ElementsCodec.collection(Asks.ORDER);
             case HASHED -> ElementsCodec.collection(Asks.HASH);
             case MAP -> MapCodec.map();
@@ -168,6 +172,13 @@ enum JdkCodecs {
 
     private static @Nullable Object[] keyAndValue(Map.Entry<?, ?> entry) {
         return new @Nullable Object[] {entry.getKey(), entry.getValue()};
+    }
+
+    private static void pushAll(Collection<@Nullable Object> stack, @Nullable Object[] saved) {
+        stack.clear();
+        for (int i = saved.length - 1; i >= 0; i--) {
+            stack.add(saved[i]);
+        }
     }
 
     private static void setAll(List<@Nullable Object> list, @Nullable Object[] saved) {

@@ -42,8 +42,12 @@ public final class RefusedSerializer extends Serializer {
         return new RefusedSerializer(type, "whose package is not open: " + OpenPackages.cure(level));
     }
 
-    /** Returns the reason and the remedy for a thread, stream or similar resource; null for any other class. */
+    /** Returns the reason and the remedy for a resource such as a thread, or a hidden EnumSet; otherwise null. */
     public static @Nullable String reason(Class<?> type) {
+        if (type.getName().equals("java.util.EnumSet$SerializationProxy")) {
+            return "which hides the EnumSet behind a view: use Set.copyOf instead of Collections.unmodifiableSet, or"
+                    + " keep the EnumSet itself";
+        }
         for (Map.Entry<Class<?>, String> each : REASONS.entrySet()) {
             if (each.getKey().isAssignableFrom(type)) {
                 return each.getValue() + ": mark the field @Ephemeral, and make a new one after recovery";
