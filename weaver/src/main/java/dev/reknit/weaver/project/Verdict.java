@@ -22,6 +22,7 @@ final class Verdict {
             WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
             WeaveCode.STATE_MODULE_UNWOVEN,
+            WeaveCode.STATE_CONSTANT_UNEQUAL,
             WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
             WeaveCode.WORKFLOW_CALL_REJECTED);
 

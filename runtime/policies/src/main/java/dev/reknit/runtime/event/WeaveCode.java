@@ -32,6 +32,7 @@ public enum WeaveCode implements Condition {
     STATE_BINDING_LOST("recovery replaces an object that the constructor has bound"),
     STATE_ARGUMENT_OVERWRITTEN("recovery overwrites a constructor argument"),
     STATE_CONSTANT_COPIED("constant is recovered as a copy"),
+    STATE_CONSTANT_UNEQUAL("constant is recovered as a copy that does not equal it"),
     STATE_CONSTANT_MUTABLE("changes to a constant are not saved"),
     STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),
     STATE_CLASS_UNWOVEN("class of the state is not woven"),

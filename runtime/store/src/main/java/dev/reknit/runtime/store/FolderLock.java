@@ -93,8 +93,13 @@ final class FolderLock {
                         folder.toString(), before.isNobody() ? "another process" : before.process());
             }
             FolderLock lock = new FolderLock(folder, channel, self);
-            channel.truncate(0);
-            channel.write(lock.ownText.duplicate(), 0);
+            try {
+                channel.truncate(0);
+                channel.write(lock.ownText.duplicate(), 0);
+            } catch (IOException unwritten) {
+                channel.close(); // Releases the lock, so that another attempt can succeed.
+                throw unwritten;
+            }
             HELD.add(folder);
             return lock;
         }

@@ -9,7 +9,9 @@ import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -39,12 +41,44 @@ final class Constants {
         Set<String> names = new TreeSet<>(types.declared());
         names.addAll(types.enums());
         names.removeIf(CallGraph.ofLibraries(durable.index(), durable.type()));
+        Map<String, ClassModel> models = new LinkedHashMap<>();
         for (String each : names) {
             durable.index()
                     .find(each)
                     .filter(type -> !SerialForms.isOfLibrary(type, durable.type(), durable.index()))
-                    .ifPresent(type -> new Constants(durable, type).check(problems));
+                    .ifPresent(type -> models.put("L" + each + ";", type));
         }
+        for (ClassModel each : models.values()) {
+            Constants constants = new Constants(durable, each);
+            constants.check(problems);
+            constants.checkConstantsOfOthers(models, problems);
+        }
+    }
+
+    /** Only the constants in a value's own class or its superclasses are saved by name. */
+    private void checkConstantsOfOthers(Map<String, ClassModel> byDescriptor, Problems problems) {
+        Set<String> reported = new TreeSet<>();
+        for (FieldModel each : type.fields()) {
+            ClassModel value = each.isStatic() && each.isFinal() ? byDescriptor.get(each.descriptor()) : null;
+            if (value != null && isRecoveredUnequal(value) && reported.add(value.name())) {
+                problems.warning(
+                        WeaveCode.STATE_CONSTANT_UNEQUAL,
+                        durable,
+                        "may refer to " + type.binaryName() + "." + each.name()
+                                + ", which is recovered as a copy that does not equal it; give " + value.binaryName()
+                                + " equals and hashCode, and do not compare it by ==");
+            }
+        }
+    }
+
+    private boolean isRecoveredUnequal(ClassModel value) {
+        return (value.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_ABSTRACT)) == 0
+                && !DurableCheck.isDurable(new Subject(value, null, null, durable.annotation(), durable.index()))
+                && durable.index().withSuperclasses(value).stream()
+                        .filter(each -> !each.name().equals("java/lang/Object"))
+                        .noneMatch(each -> each.name().equals(type.name())
+                                || each.method("equals", "(Ljava/lang/Object;)Z")
+                                        .isPresent());
     }
 
     private void check(Problems problems) {

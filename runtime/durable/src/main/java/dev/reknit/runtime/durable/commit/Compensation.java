@@ -48,7 +48,7 @@ final class Compensation implements Runnable {
         try {
             if (object.isReady()) {
                 journal.forCommit().pending().restored(restored);
-                journal.flush();
+                journal.save();
                 long position = object.log().last();
                 log.afterwards(() -> await(position));
             }

@@ -134,7 +134,8 @@ public final class Durables {
                     + object.type().store()
                     + " already. Only one may be alive: reuse it, or give the new one another @Key. If it is no"
                     + " longer used, it has not been garbage collected yet; call Checkpoints.release with an"
-                    + " object when you are done with it");
+                    + " object when you are done with it. If its constructor creates a durable object that refers"
+                    + " back to it, make that reference final or @Ephemeral");
         }
         DurableObject durable = DurableObject.of(object.self());
         if (durable != null) {
