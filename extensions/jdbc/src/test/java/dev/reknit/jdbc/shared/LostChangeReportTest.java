@@ -69,15 +69,15 @@ class LostChangeReportTest {
     }
 
     @Test
-    void changeOutsideOfCalls_thatAReloadDiscards_isReported() {
+    void changeOutsideOfCalls_survivesAReload() {
         there.removeLine("tea");
         Checkpoints.checkpoint(here);
         there.addLine("salt");
         one.pause();
         order.due().setTime(1);
 
-        assertThat(here.orders().get(0).due().getTime()).isZero();
-        assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).hasSize(1);
+        assertThat(here.orders().get(0).due().getTime()).isOne();
+        assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).isEmpty();
         one.resume();
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.write.FieldHistory;
 import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;
@@ -40,6 +41,14 @@ public final class Audit {
      */
     public boolean isDone() {
         return walk.isDone() || fingerprintsVisited >= table.fingerprints().count();
+    }
+
+    /** Returns whether one woven object has a fingerprint, and differs from it. */
+    @Internal
+    public static boolean differs(ObjectTable table, long number, Object object) {
+        return table.fingerprints().has(number)
+                && table.trial().write(object)
+                && !table.fingerprints().is(number, table.trial().print());
     }
 
     /** Returns the work done so far, in bytes or their equivalent in time. */

@@ -6,6 +6,9 @@ import dev.reknit.runtime.encoding.write.NumberSet;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The {@linkplain dev.reknit.runtime.durable parts} that a durable object still contained when it was closed. A later
@@ -29,8 +32,28 @@ public final class ClosedParts {
         }
     }
 
+    /**
+     * Retires a keeper, and runs a task that reloads its state. Only then flags the parts that the new state has not
+     * taken over, since a concurrent write to any other part is not lost.
+     */
+    public static void refill(Object self, Keeper keeper, Runnable reload) {
+        List<Marked> parts = new ArrayList<>();
+        if (!new ClosedParts(self, keeper, parts::add).isIncomplete) {
+            keeper.endFinalState();
+        }
+        try {
+            keeper.retireAndRefill(reload);
+        } finally {
+            parts.forEach(keeper::noteInFinalState);
+        }
+    }
+
     /** Searches the state, and flags its parts. Needs no lock, since it uses a read-only table of its own. */
     ClosedParts(Object self, Keeper keeper) {
+        this(self, keeper, keeper::noteInFinalState);
+    }
+
+    private ClosedParts(Object self, Keeper keeper, Consumer<Marked> found) {
         this.keeper = keeper;
         UndoLog paused = UndoLog.pause();
         try {
@@ -38,7 +61,7 @@ public final class ClosedParts {
             while (!walk.isDone()) {
                 if (walk.next() instanceof Marked part && keeper.keeps(part)) {
                     add(keeper.number(part));
-                    keeper.noteInFinalState(part);
+                    found.accept(part);
                 }
                 boolean unused = walk.read(); // Advances, and queues the objects that this one refers to.
             }

@@ -2,15 +2,23 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.LoggedCheckpoints;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.RecoveryRule;
+import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.GraphPatch;
 import dev.reknit.runtime.encoding.read.LiveParts;
+import dev.reknit.runtime.encoding.read.LocalEdits;
 import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +48,9 @@ public final class ForeignChanges {
     private final UnsavedState state;
     private final PendingChanges pending;
     private final PendingVerifications verifications;
+
+    /** Unlike the pending changes, these stay known if a commit fails, or the whole state has to be saved. */
+    private final ChangedParts edits = ChangedParts.nothing();
 
     /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
@@ -73,6 +84,7 @@ public final class ForeignChanges {
         this.state = state;
         this.pending = state.pending();
         this.verifications = verifications;
+        pending.uncommittedEdits = edits;
         this.patch = new GraphPatch(
                 state.table(), object.types(), Objects.requireNonNull(object.object()), object.lock(), independent);
     }
@@ -181,6 +193,7 @@ public final class ForeignChanges {
 
     /** Notes that the database has all records and files that were written so far. */
     public void committed() {
+        edits.clear();
         highestCommitted = highestWritten;
         committedPosition = Math.max(committedPosition, state.object().log().last());
     }
@@ -193,8 +206,13 @@ public final class ForeignChanges {
         return uniqueSince <= earlier.committedPosition;
     }
 
-    /** Returns the parts that other processes know by the same numbers. No record may be applied afterwards. */
-    public LiveParts takeParts(Set<Object> constructed, ReturnedCollections returned) {
+    /**
+     * Returns the parts that other processes know by the same numbers. No record may be applied afterwards.
+     *
+     * @param isIntact false if a failed call or commit may have left changes in the state
+     */
+    public LiveParts takeParts(Set<Object> constructed, ReturnedCollections returned, boolean isIntact) {
+        verifications.advance(/* fileBytes= */ Long.MAX_VALUE); // Brings the fingerprints up to date.
         ObjectTable table = state.table();
         Map<Long, Object> objects = patch.takeObjects(highestCommitted);
         objects.forEach((number, part) -> {
@@ -204,7 +222,54 @@ public final class ForeignChanges {
                 table.reloaded().removeDecoded(number);
             }
         });
-        return new LiveParts(table, objects, constructed, returned::replaced);
+        boolean hasBase = isIntact || state.object().log().last() <= committedPosition;
+        LocalEdits local = new LocalEdits(
+                table,
+                state.object().types(),
+                objects,
+                patch.unfinished(),
+                this::isReported,
+                () -> hasBase ? readStored() : null,
+                isIntact);
+        return new LiveParts(table, objects, constructed, returned::replaced, local);
+    }
+
+    /** Returns whether a change outside of calls is known, or is found in a part that a caller holds. */
+    public boolean mayHaveEdits() {
+        boolean unused = state.watchList().suspend(state::compareBeforeCall);
+        return pending.hasUnlogged();
+    }
+
+    private boolean isReported(Object part) {
+        pending.drainOutsideWrites();
+        return (edits.isKnown() && edits.has(part))
+                || (pending.changed().isKnown() && pending.changed().has(part));
+    }
+
+    /** Reads the stored state that this process has reached; null if its files are no longer available. */
+    private @Nullable StoredGraph readStored() {
+        ObjectContext object = state.object();
+        StoredGraph[] graph = {new StoredGraph()};
+        EncodedRecords.Taker add = (type, bytes) -> graph[0].record(type, bytes);
+        try (PackLeases.Lease lease = object.store().contents().leases().acquire()) {
+            ObjectSource source = object.store().contents().source(object.identity(), lease.packs());
+            RecoveryRule.Base base = source.base();
+            source.read(base, add);
+            LoggedCheckpoints log =
+                    new LoggedCheckpoints(source.logged(), base, () -> graph[0] = new StoredGraph(), add);
+            // The records of a declined catch-up may be missing, but the parts that they have changed are known.
+            source.read(base.position(), log);
+            long required = Math.min(committedPosition, pending.baseline().position());
+            return log.gap() == 0 && log.position() >= required ? graph[0] : null;
+        } catch (StoreException | StateReadException unavailable) {
+            return null;
+        }
+    }
+
+    /** Makes the unsaved changes that a reload has kept pending again. Returns false if it may have lost others. */
+    public boolean resumeEdits(GraphDecoding reloaded) {
+        return state.watchList()
+                .suspend(() -> LocalEdits.findKept(reloaded.loader(), state.table(), pending.foundOutside));
     }
 
     /** Returns a hash of the generic field types of the state's classes, which a record's writer must share. */

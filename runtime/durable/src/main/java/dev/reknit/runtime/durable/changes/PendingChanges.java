@@ -99,6 +99,10 @@ public final class PendingChanges {
     /** The changes that are only in the checkpoint file that is being written. */
     private ChangedParts onlyInFile = ChangedParts.nothing();
 
+    /** In a shared store, the parts that were changed outside of calls since the last commit to the database. */
+    @Nullable
+    ChangedParts uncommittedEdits;
+
     private volatile Unlogged unlogged = Unlogged.NONE;
     private volatile LastFile lastFile = LastFile.CURRENT;
 
@@ -126,6 +130,7 @@ public final class PendingChanges {
         SpliceRecorder.distrust(part); // Any record of the indexes at which it was edited is now incomplete.
         drift.found();
         changed.changed(part);
+        noteEdit(part);
         markUnlogged();
     }
 
@@ -145,7 +150,14 @@ public final class PendingChanges {
 
     private void addKey(Object collection, @Nullable Object key) {
         changed.changed(collection, key);
+        noteEdit(collection);
         markUnlogged();
+    }
+
+    private void noteEdit(Object part) {
+        if (uncommittedEdits != null) {
+            uncommittedEdits.changed(part);
+        }
     }
 
     /** Takes the writes that other threads have queued, except those to {@linkplain SharedParts shared parts}. */

@@ -187,7 +187,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     /** Returns whether the object is closed, and a part is no longer in its state. */
     private boolean isOutsideClosedState(Object part) {
-        Object self = isClosed() ? object().object() : null;
+        Object self = isClosed() && !object().reloads() ? object().object() : null;
         if (self == null || !(part instanceof Marked marked) || !table.keeper().keeps(marked)) {
             return false;
         }

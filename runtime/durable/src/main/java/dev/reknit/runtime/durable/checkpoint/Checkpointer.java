@@ -95,7 +95,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         object.measures().changed();
         if (object.isReady()) {
             pinAndTrigger(/* byCall= */ false);
-        } else if (object.state() == ObjectState.CLOSED) {
+        } else if (object.state() == ObjectState.CLOSED && !object.reloads()) { // A reload reports its own losses.
             object.store().reportLateChange(object);
         }
     }

@@ -79,6 +79,9 @@ final class ObjectCopy {
     /** The state that the running reload replaces; null if its parts cannot be kept. */
     private @Nullable Former replacedState;
 
+    /** The state that the running reload reads; null unless it keeps parts. */
+    private @Nullable GraphDecoding reloaded;
+
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
 
@@ -216,12 +219,13 @@ final class ObjectCopy {
     }
 
     private void catchUpOrReload(Version version) {
+        boolean isIntact = !image.isDiscarded();
         if (tryCatchUp(version)) {
             reloadedWithoutNewFile = false;
             return;
         }
         reloadedWithoutNewFile = true; // Stays set if the reload fails.
-        reload(version.open());
+        reload(version.open(), isIntact);
         reloadedWithoutNewFile = !noteNewestFile();
     }
 
@@ -314,11 +318,13 @@ final class ObjectCopy {
      *   <li>An object that was never saved, or that was looked up again, gets a new state from its factory.
      *   <li>Any other object ends, because it was removed.
      * </ul>
+     *
+     * @param isIntact whether the image was valid before this update, so that no failed call has left changes
      */
-    private void reload(Image next) {
+    private void reload(Image next, boolean isIntact) {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
-        closeFormer(former, next);
+        boolean losesChanges = closeFormer(former, next);
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
             List<String> formerNames = store.contents()
@@ -335,11 +341,15 @@ final class ObjectCopy {
             // Keep the live parts, unless the new image does not continue the history of the old one.
             if (next.follows(image)) {
                 replacedState = new Former(
-                        foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returnedCollections));
+                        foreignChanges(),
+                        foreignChanges().takeParts(constructed.keptParts(), returnedCollections, isIntact));
             }
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
             refill(former, successor, initial);
+            if (reloaded != null && foreignChanges().resumeEdits(reloaded)) {
+                losesChanges = false;
+            }
             isPristine = !isSaved;
             wasSaved = isSaved;
             image = next;
@@ -349,22 +359,25 @@ final class ObjectCopy {
             throw failure;
         } finally {
             replacedState = null;
+            reloaded = null;
+            if (losesChanges) {
+                former.context().store().reportLateChange(former.context());
+            }
         }
     }
 
-    /** Closes the {@code DurableObject} that a reload replaces, and reports unsaved changes that are lost with it. */
-    private void closeFormer(DurableObject former, Image next) {
+    /** Closes the {@code DurableObject} that a reload replaces, and returns whether it has unsaved changes. */
+    private boolean closeFormer(DurableObject former, Image next) {
         boolean isIntact = !image.isDiscarded();
         boolean hasUnlogged = former.unsaved().pending().hasUnlogged();
         noteOwnChanges(former, isIntact, hasUnlogged);
-        boolean losesChanges = isIntact && wasSaved && hasUnlogged && findChanges(/* isThorough= */ false);
+        boolean hasChanges =
+                isIntact && wasSaved && foreignChanges().mayHaveEdits() && findChanges(/* isThorough= */ false);
         loading = next;
         image.discard();
         former.end("another process has changed it, so it was reloaded. Change it only through its methods");
         former.store().claims().leave(former);
-        if (losesChanges) {
-            former.context().store().reportLateChange(former.context());
-        }
+        return hasChanges;
     }
 
     /**
@@ -415,8 +428,7 @@ final class ObjectCopy {
      * @param initial the state of a newly constructed object, if the store has none; otherwise null
      */
     private void refill(DurableObject former, DurableObject successor, @Nullable StateImage initial) {
-        ClosedParts.mark(self, former.unsaved().table().keeper());
-        former.unsaved().table().keeper().retireAndRefill(() -> {
+        ClosedParts.refill(self, former.unsaved().table().keeper(), () -> {
             constructed.resetForReload();
             if (initial != null) {
                 initial.fill(self);
@@ -432,6 +444,7 @@ final class ObjectCopy {
         Former former = replacedState;
         if (former != null && foreignChanges().continuesNumbersOf(former.numbering)) {
             state.share(former.parts);
+            reloaded = state;
         } else {
             state.share(null);
             returnedCollections.upTo(0); // No live part is reused, so no caller has a collection of the new state.

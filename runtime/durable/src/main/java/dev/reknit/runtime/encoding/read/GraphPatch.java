@@ -9,7 +9,10 @@ import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.NumberSet;
 import dev.reknit.runtime.state.InstanceLock;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +43,9 @@ public final class GraphPatch {
     private final Object root;
     private final InstanceLock lock;
     private final PatchClasses classes;
+
+    /** The objects that patches may have written since the last {@link #finish}. */
+    private final List<Object> unfinished = new ArrayList<>(0);
 
     // ---- the index; forgetObjects resets these four fields together
 
@@ -117,6 +123,7 @@ public final class GraphPatch {
 
     /** Returns the object that receives the changes of a saved one: that object, or its copy. */
     Object toChange(Object object, ReturnedCollections returned) {
+        unfinished.add(object);
         if (object != root) { // The root is not treated as a possible key of a hash table.
             keys.beforeChange(object);
         }
@@ -138,6 +145,14 @@ public final class GraphPatch {
     public void finish(ReturnedCollections returned, Consumer<Object> changed) {
         publish(returned, changed);
         keys.verify();
+        unfinished.clear();
+    }
+
+    /** Returns the objects that a declined series of patches may have written, as an identity set. */
+    public Set<Object> unfinished() {
+        Set<Object> all = Collections.newSetFromMap(new IdentityHashMap<>());
+        all.addAll(unfinished);
+        return all;
     }
 
     /** Puts the copied collections in place of their originals. */

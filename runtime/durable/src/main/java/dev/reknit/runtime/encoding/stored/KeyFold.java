@@ -16,7 +16,7 @@ public final class KeyFold {
 
     /** Writes the fields, then the unchanged entries, then the entries that were put. */
     public void write(int slot, ByteOutput to) {
-        ByteInput in = stored.input(slot);
+        ByteInput in = stored.atFields(slot);
         List<Piece> pieces = stored.pieces(slot);
         Descriptor type = stored.typeOf(slot).descriptor;
         boolean isMap = type.contents() == Contents.ENTRIES;

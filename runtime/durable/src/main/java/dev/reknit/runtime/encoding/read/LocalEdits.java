@@ -1,0 +1,107 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.Audit;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the parts with unsaved changes for {@link PartReuse}, by a three-way comparison of the live part, its new
+ * record, and its record in the <i>base</i>, the stored state that this process had before. Other threads may be
+ * editing parts meanwhile. Used for one reload.
+ */
+public final class LocalEdits {
+    private final ObjectTable table;
+    private final StateTypes types;
+    private final Map<Long, Object> objects;
+    private final Set<Object> patched;
+    private final Predicate<Object> reported;
+    private final boolean mayKeep;
+
+    /** Null once it has been used. Reading the base takes time in proportion to the state. */
+    private @Nullable Supplier<@Nullable StoredGraph> baseReader;
+
+    private @Nullable LiveComparison base;
+
+    enum Edit {
+        NONE,
+        /** Only this process has changed the part, so it can stay as it is. */
+        LOCAL,
+        /** The part has an unsaved change that cannot stay in the state. */
+        CONFLICT
+    }
+
+    /**
+     * @param patched the parts that an unfinished patch has written, which are no edits
+     * @param reported tests whether a write to a part has been reported or found
+     * @param baseReader returns the base, or null if that is not available
+     * @param mayKeep false if changes may be the remains of a failed call
+     */
+    public LocalEdits(
+            ObjectTable table,
+            StateTypes types,
+            Map<Long, Object> objects,
+            Set<Object> patched,
+            Predicate<Object> reported,
+            Supplier<@Nullable StoredGraph> baseReader,
+            boolean mayKeep) {
+        this.table = table;
+        this.types = types;
+        this.objects = objects;
+        this.patched = patched;
+        this.reported = reported;
+        this.baseReader = baseReader;
+        this.mayKeep = mayKeep;
+    }
+
+    /** Reports the unsaved changes that a finished load has kept. Returns false if it may have lost others. */
+    public static boolean findKept(ObjectLoader load, ObjectTable newTable, Consumer<Object> found) {
+        return load.reuse != null && load.reuse.findUnsaved(newTable, found);
+    }
+
+    /**
+     * Classifies a part, at most once.
+     *
+     * @param later has the new record, from which the part was just found to differ; null if the part cannot stay
+     */
+    Edit of(long number, Object part, @Nullable LiveComparison later) {
+        if (patched.contains(part)) {
+            return Edit.NONE;
+        }
+        // Comparing a view would renew the fingerprint of its collection, which is classified separately.
+        boolean isWritten = reported.test(part)
+                || (!Serializers.of(part).isView(part) && table.isChanged(part, /* otherwise= */ false));
+        boolean canStay = later != null && mayKeep;
+        if (!isWritten && !(canStay && mayHaveUnreportedWrite(number, part))) {
+            return Edit.NONE;
+        }
+        LiveComparison earlier = base();
+        if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {
+            return Edit.LOCAL;
+        }
+        return isWritten && (earlier == null || !earlier.isEqual(number, part)) ? Edit.CONFLICT : Edit.NONE;
+    }
+
+    /** A barrier reports a write only after it has happened, and misses one by reflection. */
+    private boolean mayHaveUnreportedWrite(long number, Object part) {
+        return part instanceof TrackedCollection || (part instanceof Marked && Audit.differs(table, number, part));
+    }
+
+    private @Nullable LiveComparison base() {
+        if (baseReader != null) {
+            StoredGraph stored = baseReader.get();
+            baseReader = null;
+            base = stored == null ? null : new LiveComparison(stored, types, table, objects::get);
+        }
+        return base;
+    }
+}
