@@ -37,6 +37,10 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-kotlin</artifactId>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

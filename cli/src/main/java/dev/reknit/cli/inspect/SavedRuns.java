@@ -231,7 +231,9 @@ public final class SavedRuns implements RunReader {
 
     @Override
     public List<Unread> unread(String name, String key) {
-        return unread.getOrDefault(new Id(name, key), List.of());
+        List<Unread> all = new ArrayList<>(unread.getOrDefault(new Id(name, key), List.of()));
+        all.addAll(unread.getOrDefault(new Id(name + RunStore.Message.QUEUED, key), List.of()));
+        return all;
     }
 
     @Override

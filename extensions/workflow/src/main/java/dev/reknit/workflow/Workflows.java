@@ -182,6 +182,38 @@ public final class Workflows {
     }
 
     /**
+     * Sends a message to the key of a call, and starts a run with that call if the key has no unfinished run. The
+     * message is durable on return, or commits with the surrounding transaction. It is received exactly once: if the
+     * current run ends without reading it, it starts the next one. If a run that it has started reads no such message
+     * at all, it is reported, and retained for a later run.
+     *
+     * <pre>{@code
+     * Workflows.sendOrStart(() -> index(document), "edit", edit);
+     * }</pre>
+     *
+     * <p>A run that is done is replaced at once, with its outcome. While a failed or abandoned run holds the key, the
+     * message waits; see {@link dev.reknit.Workflow#restartFailed}.
+     *
+     * @param call of one workflow method that has a key. Its other arguments count only if this message starts a run
+     * @param payload a value of any type that a step can return
+     * @return {@link Delivery#ACCEPTED}
+     */
+    public static Delivery sendOrStart(Call call, String name, Object payload) {
+        return Engines.sendOrStart(call, name, payload, UUID.randomUUID().toString());
+    }
+
+    /**
+     * Like {@link #sendOrStart(Call, String, Object)}, unless this method has already sent the key a message with the
+     * same name and id. An id counts across runs, until {@link dev.reknit.Workflow#keep} after its receipt.
+     *
+     * @param id such as the id of a webhook's event, or {@link #stepKey}
+     * @return {@link Delivery#ACCEPTED} or {@link Delivery#DUPLICATE}
+     */
+    public static Delivery sendOrStart(Call call, String name, Object payload, String id) {
+        return Engines.sendOrStart(call, name, payload, id);
+    }
+
+    /**
      * Returns whether the current step should stop early, because its run was cancelled or abandoned, or another
      * process has taken the run over. Reads the store at most five times a second. Returns false outside of a run, and
      * in an undo method unless this process has lost the run.

@@ -29,9 +29,14 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class MessageFeeds {
+    /**
+     * Filters by key before it looks up any run, because other processes may have a backlog. "is true" keeps PostgreSQL
+     * from reading all messages of those keys instead of the fresh ones.
+     */
     private static final String FRESH =
             "with f as materialized (select id, name, key, store, topic, sent, expires, number from reknit_message"
-                    + " where store = ? and fresh) select m.id, m.topic, m.sent, m.expires, r.id, r.epoch from f m,"
+                    + " where store = ? and fresh and (key in (select unnest(?))) is true)"
+                    + " select m.id, m.topic, m.sent, m.expires, r.id, r.epoch from f m,"
                     + " lateral (select id, epoch, state, owner from reknit_run r where " + PostgresInbox.ITS_RUN
                     + " limit 1) r where r.state = 'RUNNING' and r.owner = ? order by m.number";
 
@@ -68,9 +73,12 @@ final class MessageFeeds {
 
     /** Adds the fresh messages of the runs that this process executes to their feeds. */
     void collect() {
-        if (feeds.isEmpty()) {
-            return;
+        if (!feeds.isEmpty()) {
+            collect(feeds.values().stream().map(each -> each.run.key()).toArray(String[]::new));
         }
+    }
+
+    private void collect(String[] keys) {
         Sql.RowMapper<Fresh> fresh = row -> new Fresh(
                 row.getObject(1, UUID.class),
                 row.getString(2),
@@ -79,7 +87,8 @@ final class MessageFeeds {
                 new Claim(row.getObject(5, UUID.class), row.getLong(6)));
         List<String> taken = new ArrayList<>();
         for (Fresh each : runs.call(
-                "read messages", (connection, again) -> Sql.list(connection, FRESH, fresh, store, runs.ownerName()))) {
+                "read messages",
+                (connection, again) -> Sql.list(connection, FRESH, fresh, store, keys, runs.ownerName()))) {
             Feed feed = feeds.get(each.claim);
             if (feed != null && feed.add(each)) {
                 taken.add(each.id.toString());
@@ -123,7 +132,7 @@ final class MessageFeeds {
         public List<Message> poll() {
             List<Message> messages = new ArrayList<>();
             if (hasListed) {
-                collect();
+                collect(new String[] {run.key()});
             } else {
                 inbox.createTable();
                 messages.addAll(inbox.list(run.name(), run.key()));
@@ -138,7 +147,7 @@ final class MessageFeeds {
 
         @Override
         public @Nullable Message read(UUID id) {
-            return inbox.first(run, "store = ? and id = ?", store, id);
+            return inbox.first(run.name(), run.key(), "store = ? and id = ?", store, id);
         }
 
         @Override

@@ -4,7 +4,9 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Address;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +46,16 @@ final class PostgresInbox implements RunStore.Inbox {
      */
     static final String CLEAR_FRESH = " update reknit_message m set fresh = false from f where m.ctid = f.ctid" + FEW;
 
+    /** The sum keeps PostgreSQL from reading the queues of all keys by the index on {@code expires}. */
+    private static final String EXPIRES_AT = " and expires + 0 = ";
+
     private final PostgresRunStore runs;
     private final Database database;
     private final UUID store;
     private final StepRows payloads;
     private final RunTransactions transactions;
     private final MessageFeeds feeds;
+    private final Set<Address> arrivals = ConcurrentHashMap.newKeySet();
     private volatile boolean exists;
     private volatile long nextTableCheck;
 
@@ -129,14 +136,28 @@ final class PostgresInbox implements RunStore.Inbox {
                 || (again && Sql.number(connection, own, store, message.id(), message.sent(), payload.bytes()) > 0)) {
             return result[1] ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
         }
-        return Delivery.DUPLICATE;
+        return result[1] && !wasReceived(connection, message) ? Delivery.RUN_ENDED : Delivery.DUPLICATE;
+    }
+
+    /** Uses only the given connection, because the pool of a transaction may have no second one. */
+    private boolean wasReceived(Connection connection, Message message) throws SQLException {
+        String retired = "select count(*) from reknit_message where store = ? and id = ? and name <> ?";
+        if (Sql.number(connection, retired, store, message.id(), message.name()) > 0) {
+            return true;
+        }
+        List<StoredRun> run = runs.select(connection, message.name(), message.key());
+        return !run.isEmpty()
+                && Operations.unread(
+                                List.of(message), payloads.history(connection, run.get(0), Integer.MAX_VALUE, false))
+                        .isEmpty();
     }
 
     @Override
     public @Nullable Message next(StoredRun run, String topic, long sentBy, Set<UUID> received) {
         createTable();
         return first(
-                run,
+                run.name(),
+                run.key(),
                 "name = ? and key = ? and store = ? and topic = ? and sent <= ?"
                         + " and id not in (select unnest(?)::uuid) order by number limit 1",
                 run.name(),
@@ -152,15 +173,15 @@ final class PostgresInbox implements RunStore.Inbox {
         return feeds.open(run);
     }
 
-    /** Reads the first message of a run that meets a condition; null if there is none. */
+    /** Reads the first message for a name and key that meets a condition; null if there is none. */
     @Nullable
-    Message first(StoredRun run, String condition, Object... parameters) {
+    Message first(String name, String key, String condition, Object... parameters) {
         String sql = "select id, topic, sent, expires, key_id, payload from reknit_message where " + condition;
         Sql.RowMapper<Message> message = row -> {
             UUID id = row.getObject(1, UUID.class);
             StepRows.Sealed sealed = new StepRows.Sealed(row.getString(5), row.getBytes(6));
-            byte[] payload = payloads.open(run.name(), id, StepRows.MESSAGE, sealed);
-            return new Message(id, run.name(), run.key(), row.getString(2), row.getLong(3), row.getLong(4), payload);
+            byte[] payload = payloads.open(name, id, StepRows.MESSAGE, sealed);
+            return new Message(id, name, key, row.getString(2), row.getLong(3), row.getLong(4), payload);
         };
         return runs
                 .call("read a message", (connection, again) -> Sql.list(connection, sql, message, parameters))
@@ -171,15 +192,16 @@ final class PostgresInbox implements RunStore.Inbox {
 
     /** Keeps only the ids of some messages, until a time. */
     void retire(Set<UUID> ids, long expires) {
+        retire(
+                "id = any (array(select unnest(?)::uuid))",
+                ids.stream().map(UUID::toString).toArray(String[]::new),
+                expires);
+    }
+
+    private void retire(String condition, Object parameter, long expires) {
         String sql = "update reknit_message set name = name || ?, topic = ?, expires = ?, fresh = false, key_id = '',"
-                + " payload = '' where store = ? and id = any (array(select unnest(?)::uuid))";
-        Object[] parameters = {
-            Message.RETIRED,
-            Message.INTERNAL,
-            expires,
-            store,
-            ids.stream().map(UUID::toString).toArray(String[]::new)
-        };
+                + " payload = '' where store = ? and " + condition;
+        Object[] parameters = {Message.RETIRED, Message.INTERNAL, expires, store, parameter};
         runs.call("retire messages", (connection, again) -> Sql.update(connection, sql, parameters));
     }
 
@@ -215,10 +237,17 @@ final class PostgresInbox implements RunStore.Inbox {
                 + " limit 1) r on true where m.store = ? and m.fresh and r.state is distinct from 'RUNNING'"
                 + " limit " + WAKE_BATCH + " for update of m skip locked),"
                 + " w as (update reknit_run set due = least(due, " + runs.nowInSql() + ")"
-                + " from f where id = f.run and state = 'WAITING' and starts_with(reason, ?)" + FEW + ")" + CLEAR_FRESH;
-        int delivered = runs.call(
+                + " from f where id = f.run and state = 'WAITING' and starts_with(reason, ?)" + FEW + ")" + CLEAR_FRESH
+                + " returning m.name, m.key";
+        Sql.RowMapper<Address> address = row -> new Address(row.getString(1), row.getString(2));
+        List<Address> cleared = runs.call(
                 "deliver messages",
-                (connection, again) -> Sql.update(connection, sql, StoredRun.RECEIVING, store, StoredRun.RECEIVING));
+                (connection, again) ->
+                        Sql.list(connection, sql, address, StoredRun.RECEIVING, store, StoredRun.RECEIVING));
+        cleared.stream()
+                .filter(each -> each.name().endsWith(Message.QUEUED))
+                .forEach(each -> arrivals.add(Address.ofQueue(each.name(), each.key())));
+        int delivered = cleared.size();
         if (delivered < WAKE_BATCH) { // Otherwise the feeds would read the whole backlog after each batch.
             feeds.collect();
         }
@@ -265,5 +294,69 @@ final class PostgresInbox implements RunStore.Inbox {
             }
         }
         return (int) total;
+    }
+
+    // ---- Queues
+
+    @Override
+    public Delivery enqueue(Message message) {
+        return send(message);
+    }
+
+    @Override
+    public @Nullable Message firstQueued(Address to, String topic, long sentBy) {
+        String name = to.name() + Message.QUEUED;
+        String condition = "name = ? and key = ? and store = ? and topic = ? and sent <= ? order by number limit 1";
+        return first(name, to.key(), condition, name, to.key(), store, topic, sentBy);
+    }
+
+    @Override
+    public @Nullable Message firstUnspent(Address to) {
+        String name = to.name() + Message.QUEUED;
+        String condition =
+                "name = ? and key = ? and store = ?" + EXPIRES_AT + Message.UNSPENT + " order by number limit 1";
+        return first(name, to.key(), condition, name, to.key(), store);
+    }
+
+    @Override
+    public boolean setSpent(Address to, UUID message, boolean spent) {
+        String sql = "update reknit_message set expires = ? where store = ? and id = ?" + EXPIRES_AT
+                + (spent ? Message.UNSPENT : Message.SPENT);
+        long expires = spent ? Message.SPENT : Message.UNSPENT;
+        return runs.call(
+                "change a message", (connection, again) -> Sql.update(connection, sql, expires, store, message) > 0);
+    }
+
+    @Override
+    public void dequeue(Message queued, long expires) {
+        retire("id = ?", queued.id(), expires);
+    }
+
+    @Override
+    public void wake(StoredRun waiting) {
+        // "is true" keeps PostgreSQL from scanning the index of all active runs.
+        String sql = "update reknit_run set due = least(due, " + runs.nowInSql() + ")"
+                + " where id = ? and (state = 'WAITING') is true and reason = ?";
+        runs.call(
+                "deliver messages", (connection, again) -> Sql.update(connection, sql, waiting.id(), waiting.reason()));
+    }
+
+    @Override
+    public List<Address> queues() {
+        String sql = "select name, key from (select distinct left(name, -" + Message.QUEUED.length() + ") as name,"
+                + " key, store from reknit_message where store = ? and expires = " + Message.UNSPENT + ") m"
+                + " where (select state = 'WAITING' and not starts_with(reason, ?) from reknit_run r where " + ITS_RUN
+                + ") is not true";
+        Sql.RowMapper<Address> address = row -> new Address(row.getString(1), row.getString(2));
+        return !exists
+                ? List.of()
+                : runs.call(
+                        "list messages",
+                        (connection, again) -> Sql.list(connection, sql, address, store, StoredRun.RECEIVING));
+    }
+
+    @Override
+    public List<Address> takeArrivals() {
+        return arrivals.stream().filter(arrivals::remove).toList();
     }
 }

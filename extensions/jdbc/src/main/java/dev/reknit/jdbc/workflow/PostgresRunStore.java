@@ -455,18 +455,26 @@ public final class PostgresRunStore implements RunStore {
         }
     }
 
-    private List<StoredRun> select(Connection connection, String name, String key) throws SQLException {
+    List<StoredRun> select(Connection connection, String name, String key) throws SQLException {
         String sql = "select " + COLUMNS + " from reknit_run where store = ? and name = ? and key = ?";
         return Sql.list(connection, sql, PostgresRunStore::run, store, name, key);
     }
 
     @Override
     public @Nullable StoredRecord start(StoredRun run) {
-        Sql.Work<List<StoredRecord>> read = connection -> steps.history(connection, run, 1, true);
-        return first(
-                transactions.isActive()
-                        ? transactions.join(false, read)
-                        : call("read a history", (connection, again) -> read.run(connection)));
+        return first(readInTransaction(connection -> steps.history(connection, run, 1, true)));
+    }
+
+    @Override
+    public List<StoredRecord> outline(StoredRun run) {
+        return readInTransaction(
+                connection -> new StepRows(/* keys= */ null).history(connection, run, Integer.MAX_VALUE, false));
+    }
+
+    private List<StoredRecord> readInTransaction(Sql.Work<List<StoredRecord>> read) {
+        return transactions.isActive()
+                ? transactions.join(false, read)
+                : call("read a history", (connection, again) -> read.run(connection));
     }
 
     @Override
@@ -540,7 +548,7 @@ public final class PostgresRunStore implements RunStore {
     public List<StoredRun> expiringParents(long dueBy, int limit) {
         // With "exists" instead of the last subquery, PostgreSQL could join all records.
         String sql = "select " + COLUMNS + " from (select * from reknit_run where store = ? and " + ENDED
-                + " and due <= ? order by due limit ?) r where state = 'FAILED'"
+                + " and due <= ? order by due limit ?) r where state <> 'DONE'"
                 + " and (select true from reknit_step s where s.run = r.id and starts_with(s.name, ?) limit 1)";
         Object[] parameters = {store, dueBy, limit, CHILD_START};
         return call("list runs", (connection, again) -> Sql.list(connection, sql, PostgresRunStore::run, parameters));

@@ -206,7 +206,7 @@ class RelayHandoverTest {
     }
 
     /** Returns the jars of a release, the classes of these tests, and their libraries. */
-    private static String releasedClassPath(String release) throws IOException, InterruptedException {
+    static String releasedClassPath(String release) throws IOException, InterruptedException {
         Process build = new ProcessBuilder("../../.ci/build-release", release)
                 .redirectError(Redirect.INHERIT)
                 .start();

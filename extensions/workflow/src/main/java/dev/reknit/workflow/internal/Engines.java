@@ -41,6 +41,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +56,8 @@ import org.jspecify.annotations.Nullable;
 public final class Engines {
     private static final int MAX_NAME_LENGTH = 200;
 
-    /** Collects the run that the argument of {@link #start} begins. */
-    private static final ThreadLocal<@Nullable List<WorkflowRun>> STARTED = new ThreadLocal<>();
+    /** Takes the call that the lambda of {@link #start} or {@link #sendOrStart} makes. */
+    private static final ThreadLocal<@Nullable BiConsumer<Served, @Nullable Object[]>> STARTER = new ThreadLocal<>();
 
     private final Environment environment;
     private final Map<String, Engine> engines = new ConcurrentHashMap<>();
@@ -192,7 +194,8 @@ public final class Engines {
 
     /**
      * Handles the application's call of a workflow method. Within a body, the call is only captured, for a child or a
-     * continuation. Within {@link #start}, it begins a background run. Otherwise it waits for the run's outcome.
+     * continuation. Within {@link #start} or {@link #sendOrStart}, it is passed to that method. Otherwise it waits for
+     * the run's outcome.
      */
     static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
         Engine engine = visibleEngines().get(workflow.workflow().store());
@@ -207,19 +210,15 @@ public final class Engines {
         if (inBody()) {
             return DeferredCall.note(served, arguments);
         }
-        List<WorkflowRun> started = STARTED.get();
-        if (started == null) {
+        BiConsumer<Served, @Nullable Object[]> starter = STARTER.get();
+        if (starter == null) {
             if (UndoLog.current() != null || CallingThread.inTransaction()) {
                 throw new RefusedCallException(workflow.name()
                         + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
             }
             return served.begin(arguments, /* direct= */ true).await(Long.MAX_VALUE, served.engine.settings.executes());
         }
-        if (!started.isEmpty()) {
-            throw new RefusedCallException("Workflows.start has already started a run. Call it once for each");
-        }
-        checkCanCommit("The start of " + workflow.name());
-        started.add(served.begin(arguments, /* direct= */ false));
+        starter.accept(served, arguments);
         return Failures.zero(workflow.method.getReturnType());
     }
 
@@ -238,20 +237,34 @@ public final class Engines {
             throw new RefusedCallException(
                     "Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step, or use Workflows.startChild");
         }
-        List<WorkflowRun> outer = STARTED.get();
-        List<WorkflowRun> started = new ArrayList<>(1);
-        STARTED.set(started);
+        return intercept("start", call, (served, arguments) -> served.begin(arguments, /* direct= */ false));
+    }
+
+    /** Runs the lambda of an API method, and applies an action to the one call of a workflow that it makes. */
+    private static <T> T intercept(
+            String method, Workflows.Call call, BiFunction<Served, @Nullable Object[], T> action) {
+        BiConsumer<Served, @Nullable Object[]> outer = STARTER.get();
+        List<T> results = new ArrayList<>(1);
+        STARTER.set((served, arguments) -> {
+            if (!results.isEmpty()) {
+                throw new RefusedCallException(
+                        "Workflows." + method + " has already started a run. Call it once for each");
+            }
+            checkCanCommit("The start of " + served.operation.name());
+            results.add(action.apply(served, arguments));
+        });
         try {
             call.run();
         } catch (Exception failure) {
             throw CallingThread.<RuntimeException>rethrow(failure);
         } finally {
-            STARTED.set(outer);
+            STARTER.set(outer);
         }
-        if (started.isEmpty()) {
-            throw new Misuse.Argument("Workflows.start has started nothing. Pass a call of a woven @Workflow method");
+        if (results.isEmpty()) {
+            throw new Misuse.Argument(
+                    "Workflows." + method + " has started nothing. Pass a call of a woven @Workflow method");
         }
-        return started.get(0);
+        return results.get(0);
     }
 
     // ---- Calls of a body
@@ -318,14 +331,30 @@ public final class Engines {
 
     /** Implements {@link Workflows#send}. */
     public static Delivery send(String workflow, Object key, String name, Object payload, String id) {
+        checkMessage("send", payload, id);
+        checkCanCommit("The message for " + workflow);
+        return newestVersion(workflow).send(Operation.keyText(workflow, key), checkedMessageName(name), payload, id);
+    }
+
+    /** Implements {@link Workflows#sendOrStart}. */
+    public static Delivery sendOrStart(Workflows.Call call, String name, Object payload, String id) {
+        checkMessage("sendOrStart", payload, id);
+        return intercept("sendOrStart", call, (served, arguments) -> {
+            if (!served.operation.hasKey()) {
+                throw new Misuse.Argument("Workflows.sendOrStart cannot address " + served.operation.name()
+                        + ", which has no key. Annotate one of its parameters with @Key");
+            }
+            return served.sendOrStart(arguments, checkedMessageName(name), payload, id);
+        });
+    }
+
+    private static void checkMessage(String method, Object payload, String id) {
         if (inBody()) {
-            throw new RefusedCallException(
-                    "Workflows.send is called by the body of a workflow, so each replay would repeat it. Call it in a step");
+            throw new RefusedCallException("Workflows." + method
+                    + " is called by the body of a workflow, so each replay would repeat it. Call it in a step");
         }
         Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
         Objects.requireNonNull(id, "The id of the message is null. Omit it to send without deduplication");
-        checkCanCommit("The message for " + workflow);
-        return newestVersion(workflow).send(Operation.keyText(workflow, key), checkedMessageName(name), payload, id);
     }
 
     private static String checkedMessageName(String name) {

@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.RunShard.Letter;
+import dev.reknit.workflow.internal.RunStore.Address;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.store.CallingThread;
@@ -12,14 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of a folder store, each in the shard of its run. Under the shard's lock, inserting a message checks for
  * a waiting run, and releasing a run checks for a message, so no wake-up is lost. A {@link Letter} is the stored form
  * of a message, and is <em>early</em> while its key has no run.
+ *
+ * @param arrivals the queues that have got a message since {@link #takeArrivals}
  */
-record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
+record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunStore.Inbox {
     @Override
     public Delivery send(Message message) {
         RunShard shard = store.shard(message.key());
@@ -32,10 +36,16 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
                 shard.number,
                 Letter.of(message),
                 /* exists= */ () -> !store.staging.replaces(id) && isStored(message, shard, inTransaction));
-        if (!isNew) {
-            return Delivery.DUPLICATE;
+        if (run == null || !run.state().hasEnded()) {
+            return isNew ? Delivery.ACCEPTED : Delivery.DUPLICATE;
         }
-        return run != null && run.state().hasEnded() ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
+        boolean wasReceived = !isNew
+                && store.read(
+                        shard,
+                        locked -> locked.hasLetter(message)
+                                && locked.unread(id, run.id()).stream()
+                                        .noneMatch(each -> each.id().equals(message.id())));
+        return wasReceived ? Delivery.DUPLICATE : Delivery.RUN_ENDED;
     }
 
     /**
@@ -53,6 +63,9 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         RunShard shard = store.shard(letter.key());
         String id = FolderRunStore.mapKey(letter.name(), letter.key());
         shard.addLetter(id, letter);
+        if (letter.name().endsWith(Message.QUEUED)) {
+            FolderRunStore.withoutUndoLog(() -> arrivals.add(Address.ofQueue(letter.name(), letter.key())));
+        }
         StoredRun run = shard.get(id);
         if (run != null) {
             FolderFeed.notifyOf(store, run, letter.id());
@@ -64,13 +77,15 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
 
     @Override
     public @Nullable Message next(StoredRun run, String topic, long sentBy, Set<UUID> received) {
-        return store.read(
-                        store.shard(run.key()),
-                        shard -> Optional.ofNullable(shard.firstLetter(
-                                FolderRunStore.mapKey(run.name(), run.key()),
-                                each -> each.topic().equals(topic)
-                                        && each.sent() <= sentBy
-                                        && !received.contains(each.id()))))
+        return first(
+                run.name(),
+                run.key(),
+                each -> each.topic().equals(topic) && each.sent() <= sentBy && !received.contains(each.id()));
+    }
+
+    private @Nullable Message first(String name, String key, Predicate<Letter> condition) {
+        String id = FolderRunStore.mapKey(name, key);
+        return store.read(store.shard(key), shard -> Optional.ofNullable(shard.firstLetter(id, condition)))
                 .map(Letter::toMessage)
                 .orElse(null);
     }
@@ -95,12 +110,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         long now = store.now();
         int purged = 0;
         for (RunShard each : store.shards) {
-            List<Letter> withoutRun = new ArrayList<>();
-            store.read(each, shard -> {
-                shard.forEachEarlyLetter(withoutRun::add);
-                return true;
-            });
-            List<Letter> expired = withoutRun.stream()
+            List<Letter> expired = earlyLetters(each).stream()
                     .filter(letter -> letter.expires() <= now)
                     .limit(limit - purged)
                     .toList();
@@ -110,6 +120,15 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
             }
         }
         return purged;
+    }
+
+    private List<Letter> earlyLetters(RunShard shard) {
+        List<Letter> withoutRun = new ArrayList<>();
+        store.read(shard, locked -> {
+            locked.forEachEarlyLetter(withoutRun::add);
+            return true;
+        });
+        return withoutRun;
     }
 
     private static List<Message> remove(RunShard shard, List<Letter> expired) {
@@ -122,5 +141,70 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
             }
         }
         return removed;
+    }
+
+    // ---- Queues
+
+    @Override
+    public Delivery enqueue(Message message) {
+        return send(message);
+    }
+
+    @Override
+    public @Nullable Message firstQueued(Address to, String topic, long sentBy) {
+        return first(to.name() + Message.QUEUED, to.key(), each -> each.topic().equals(topic) && each.sent() <= sentBy);
+    }
+
+    @Override
+    public @Nullable Message firstUnspent(Address to) {
+        return first(to.name() + Message.QUEUED, to.key(), each -> each.expires() == Message.UNSPENT);
+    }
+
+    @Override
+    public boolean setSpent(Address to, UUID message, boolean spent) {
+        String id = FolderRunStore.mapKey(to.name() + Message.QUEUED, to.key());
+        long expires = spent ? Message.SPENT : Message.UNSPENT;
+        return store.change(store.shard(to.key()), shard -> {
+            Letter old = shard.letter(id, message);
+            if (old == null || old.expires() == expires) {
+                return false;
+            }
+            shard.addLetter(
+                    id, new Letter(old.id(), old.name(), old.key(), old.topic(), old.sent(), expires, old.payload()));
+            return true;
+        });
+    }
+
+    @Override
+    public void dequeue(Message queued, long expires) {
+        store.change(store.shard(queued.key()), shard -> {
+            shard.retireLetter(queued.name(), queued.key(), queued.id(), queued.sent(), expires);
+            return true;
+        });
+    }
+
+    @Override
+    public void wake(StoredRun waiting) {
+        store.change(store.shard(waiting.key()), shard -> {
+            if (waiting.equals(shard.get(FolderRunStore.mapKey(waiting.name(), waiting.key())))) {
+                store.wake(shard, waiting);
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public List<Address> queues() {
+        return store.shards.stream()
+                .flatMap(each -> earlyLetters(each).stream())
+                .filter(each -> each.expires() == Message.UNSPENT)
+                .map(each -> Address.ofQueue(each.name(), each.key()))
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public List<Address> takeArrivals() {
+        return arrivals.stream().filter(arrivals::remove).toList();
     }
 }

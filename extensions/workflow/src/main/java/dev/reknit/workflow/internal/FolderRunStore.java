@@ -84,7 +84,7 @@ public final class FolderRunStore implements RunStore {
     private final UUID session = UUID.randomUUID();
 
     final Environment environment = Environment.current();
-    private final FolderInbox inbox = new FolderInbox(this);
+    private final FolderInbox inbox = new FolderInbox(this, ConcurrentHashMap.newKeySet());
     private final FolderIndex index = new FolderIndex(this);
     final Staging staging = new Staging(this::insert, inbox::insert);
     final List<RunShard> shards = new ArrayList<>();
@@ -439,7 +439,7 @@ public final class FolderRunStore implements RunStore {
             StoredRun current = requireOwned(shard, run);
             shard.truncate(run.id(), records);
             // Of each obsolete message (stored as a "letter"), only the id remains, to reject duplicates.
-            retired.forEach(each -> shard.retireLetter(run, each, now));
+            retired.forEach(each -> shard.retireLetter(run.name(), run.key(), each, now, now + run.keep()));
             return put(shard, current.withVersion(version), /* owned= */ true);
         });
     }
@@ -650,7 +650,7 @@ public final class FolderRunStore implements RunStore {
         return queue(ENDED_QUEUE).stream()
                 .takeWhile(each -> each.due() <= dueBy)
                 .limit(limit)
-                .filter(each -> each.state() == RunState.FAILED)
+                .filter(each -> each.state() != RunState.DONE)
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.operator.RunViews;
@@ -330,9 +331,11 @@ public final class Operations implements WorkflowsMXBean {
     }
 
     private void delete(StoredRun run) {
+        RetainedChildren children = RetainedChildren.of(store, run);
         if (!store.delete(run)) {
             throw refusal(run, "Cancel or abandon it first.");
         }
+        children.releaseIfOrphaned(store);
     }
 
     @Override

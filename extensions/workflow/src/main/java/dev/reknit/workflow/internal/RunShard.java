@@ -236,13 +236,13 @@ final class RunShard implements StoreChoice {
         }
     }
 
-    /** Replaces a message by an empty one with its id, which rejects duplicates for the run's retention time. */
-    void retireLetter(StoredRun run, UUID letter, long now) {
-        String name = run.name() + RunStore.Message.RETIRED;
-        removeLetter(FolderRunStore.mapKey(run.name(), run.key()), letter);
+    /** Replaces a message by an empty one with its id, which rejects duplicates until it expires. */
+    void retireLetter(String name, String key, UUID letter, long now, long expires) {
+        String retired = name + RunStore.Message.RETIRED;
+        removeLetter(FolderRunStore.mapKey(name, key), letter);
         addLetter(
-                FolderRunStore.mapKey(name, run.key()),
-                new Letter(letter, name, run.key(), RunStore.Message.INTERNAL, now, now + run.keep(), ""));
+                FolderRunStore.mapKey(retired, key),
+                new Letter(letter, retired, key, RunStore.Message.INTERNAL, now, expires, ""));
     }
 
     // ---- Changing runs and records

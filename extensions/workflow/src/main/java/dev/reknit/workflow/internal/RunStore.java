@@ -148,6 +148,11 @@ public interface RunStore extends AutoCloseable {
     /** Returns the records with the run's id, by index. */
     List<StoredRecord> history(StoredRun run);
 
+    /** Like {@link #history}, but reads in the transaction of this thread, and may omit the payloads. */
+    default List<StoredRecord> outline(StoredRun run) {
+        return index().records(run);
+    }
+
     /** Returns runs sorted by name and key, after the given pair; two empty strings select the first page. */
     List<StoredRun> list(@Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit);
 
@@ -175,8 +180,8 @@ public interface RunStore extends AutoCloseable {
     int purge(int limit);
 
     /**
-     * Returns the failed runs among the first {@code limit} ended runs that expire by a time. May omit those that have
-     * started no child.
+     * Returns the failed and cancelled runs among the first {@code limit} ended runs that expire by a time. May omit
+     * those that have started no child.
      */
     default List<StoredRun> expiringParents(long dueBy, int limit) {
         return List.of();
@@ -201,9 +206,21 @@ public interface RunStore extends AutoCloseable {
     /** The number of runs of one workflow version in one state, and the earliest of their due times. */
     record Count(String name, int version, RunState state, long runs, long oldestDue) {}
 
+    /** The name and key that successive runs share. */
+    record Address(String name, String key) {
+        /** Returns the address of a queued message, given its stored name. */
+        public static Address ofQueue(String name, String key) {
+            return new Address(name.substring(0, name.length() - Message.QUEUED.length()), key);
+        }
+    }
+
     /**
      * The messages for each name and key. Receiving does not change the inbox: a message counts as received once it is
      * recorded in the history of its run. Messages are deleted with their run.
+     *
+     * <p>The exception is the <i>queue</i> of a name and key, which has the unread messages of {@code sendOrStart}, and
+     * outlives the runs. A queued message is <i>spent</i> from its start of a run until that run receives another
+     * queued message. A spent message starts no run.
      */
     interface Inbox {
         /** Stores a message unless its id exists. */
@@ -231,6 +248,42 @@ public interface RunStore extends AutoCloseable {
 
         /** Deletes and reports some expired messages whose key has no run, and returns how many it has examined. */
         int purge(int limit);
+
+        /** Like {@link #send}, for a message whose name ends with {@link Message#QUEUED}. */
+        default Delivery enqueue(Message message) {
+            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+        }
+
+        /** Returns the first queued message of a topic that was sent no later than a time; null if there is none. */
+        default @Nullable Message firstQueued(Address to, String topic, long sentBy) {
+            return null;
+        }
+
+        /** Returns the first queued message that is not spent; null if there is none. */
+        default @Nullable Message firstUnspent(Address to) {
+            return null;
+        }
+
+        /** Sets whether a queued message is spent. Returns false if that changes nothing, or it has been received. */
+        default boolean setSpent(Address to, UUID message, boolean spent) {
+            return false;
+        }
+
+        /** Removes a message from its queue. Its id rejects duplicates until the given time. */
+        default void dequeue(Message queued, long expires) {}
+
+        /** Makes a run due if it still waits for the same topic. */
+        default void wake(StoredRun waiting) {}
+
+        /** Returns the queues that have unspent messages. May omit those whose run waits for something else. */
+        default List<Address> queues() {
+            return List.of();
+        }
+
+        /** Returns the queues in which this instance has noticed new messages since the previous call. */
+        default List<Address> takeArrivals() {
+            return List.of();
+        }
     }
 
     /** Reports the messages of a run to one execution, at a cost that does not grow with the earlier messages. */
@@ -270,6 +323,15 @@ public interface RunStore extends AutoCloseable {
          * name, so the message expires.
          */
         public static final String RETIRED = "\t";
+
+        /** The suffix of the workflow's name in a queued message, which no release therefore deletes with a run. */
+        public static final String QUEUED = "\tqueue";
+
+        /** The expiry of a queued message that may start a run. Neither this time nor {@link #SPENT} ever comes. */
+        public static final long UNSPENT = Long.MAX_VALUE - 1;
+
+        /** The expiry of a spent message. */
+        public static final long SPENT = Long.MAX_VALUE - 2;
 
         @Internal
         public boolean isInternal() {

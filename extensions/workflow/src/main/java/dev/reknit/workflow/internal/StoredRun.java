@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.UUID;
@@ -54,7 +55,8 @@ public record StoredRun(
         return name + "#" + version;
     }
 
-    StoredRun withVersion(int other) {
+    @Internal
+    public StoredRun withVersion(int other) {
         return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
     }
 

@@ -32,7 +32,7 @@ final class WorkflowBodyCheck {
     private static final Set<String> WAITS = Set.of("sleep", "receive", "awaitFirst");
     private static final String CHILD_RUN = "dev/reknit/workflow/ChildRun";
     /** The methods of {@code Workflows} that a workflow body must not call. */
-    private static final Set<String> REJECTED = Set.of("start", "send", "stepKey");
+    private static final Set<String> REJECTED = Set.of("start", "send", "sendOrStart", "stepKey");
 
     /** The names of the methods that modify one of the JDK's collections, builders or atomics. */
     private static final Pattern MUTATORS =

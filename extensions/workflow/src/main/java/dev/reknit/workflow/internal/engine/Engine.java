@@ -17,6 +17,7 @@ import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.TestSupport;
+import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.operator.Monitoring;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.values.Credentials;
@@ -75,6 +76,7 @@ public final class Engine implements RunOwner {
     private final String name;
     private final TestSupport tests;
     private final Upkeep upkeep;
+    final QueueDispatcher queues;
 
     /** A permit makes the poller work at once. {@link #upkeepWakeups} does the same for the upkeep thread. */
     private final Semaphore pollerWakeups = new Semaphore(0);
@@ -124,6 +126,7 @@ public final class Engine implements RunOwner {
         this.store = store;
         this.environment = environment;
         this.settings = settings;
+        queues = new QueueDispatcher(this);
         upkeep = new Upkeep(this, new Monitoring(name, store, environment), upkeepWakeups::release);
         simulation = environment.clock().simulation().orElse(null);
         tests = support.apply(this);
@@ -367,11 +370,23 @@ public final class Engine implements RunOwner {
         } catch (FencedException taken) {
             unreleased.remove(run);
             return false;
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | OutOfMemoryError failure) {
             releaseLater(run, halt);
             report(failure);
             return true;
         }
+    }
+
+    @Override
+    public StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
+        upkeep.releaseOnceOrphaned(RetainedChildren.of(store, ended));
+        return store.replace(ended, run, start);
+    }
+
+    /** Has the queue of a run's key examined, after an execution has released that run. */
+    void examineQueue(StoredRun run) {
+        queues.noteReleased(run);
+        upkeepWakeups.release();
     }
 
     void releaseLater(StoredRun run, Halt halt) {

@@ -26,7 +26,8 @@ final class Progress {
         RunStore.Row row = store.index().find(run.name(), run.key());
         List<StoredRecord> history = store.index().records(run);
         List<String> steps = new Replay(history).completedSteps();
-        List<String> unread = UnreadMessages.among(store.inbox().list(run.name(), run.key()), history).stream()
+        List<RunStore.Message> ofRun = UnreadMessages.among(store.inbox().list(run.name(), run.key()), history);
+        List<String> unread = UnreadMessages.withQueued(ofRun, store, run.name(), run.key()).stream()
                 .map(RunStore.Message::topic)
                 .toList();
         if (row == null || history.isEmpty()) { // The run has expired just now.

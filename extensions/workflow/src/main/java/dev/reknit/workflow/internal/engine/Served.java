@@ -7,12 +7,14 @@ import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Hooks;
 import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;
+import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.values.Fingerprint;
@@ -132,7 +134,7 @@ public final class Served extends WorkflowVersion {
     /** Stores a new run, in place of {@code replaced} if that is given. Returns the run that then holds the key. */
     private StoredRun insert(@Nullable StoredRun replaced, StoredRun run, StoredRecord start) {
         try {
-            return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
+            return replaced == null ? engine.store.begin(run, start) : engine.replace(replaced, run, start);
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
                 // The write may have committed, and this process would then own a run that it does not execute.
@@ -185,17 +187,43 @@ public final class Served extends WorkflowVersion {
 
     /** Sends a message to the run with a key. */
     public Delivery send(String key, String topic, Object payload, String id) {
-        Values values = operation.valuesOf(payload.getClass());
-        byte[] bytes = Misuses.checking(() -> values.encode(payload));
-        values.decode(bytes, 0); // Fails before anything is stored if the payload cannot be read back.
+        byte[] bytes = encodeMessage(payload);
         long now = engine.store.now();
         String name = operation.name();
         Delivery delivery = engine.store
                 .inbox()
-                .send(new RunStore.Message(
-                        WaitRecords.hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
+                .send(new Message(WaitRecords.hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
         CallingThread.afterTransaction(() -> engine.messageSent(name, key));
         return delivery;
+    }
+
+    /** Queues a message for the key of a call, and starts a run with that call if the key needs one. */
+    public Delivery sendOrStart(@Nullable Object[] arguments, String topic, Object payload, String id) {
+        RunStore.Address to = new RunStore.Address(operation.name(), operation.key(arguments));
+        byte[] start = startPayload(arguments);
+        operation.values.decode(start, 0); // Fails before anything is stored if the arguments cannot be read back.
+        byte[] bytes = new QueuedStart(operation.workflow().version(), start, encodeMessage(payload)).encode();
+        String queue = to.name() + Message.QUEUED;
+        UUID hash = WaitRecords.hash(queue, to.key(), topic, id);
+        Message message = new Message(hash, queue, to.key(), topic, engine.store.now(), Message.UNSPENT, bytes);
+        noteQueue();
+        Delivery delivery = engine.store.inbox().enqueue(message);
+        if (!CallingThread.inTransaction()) {
+            try {
+                engine.queues.dispatch(this, to, /* reportsUnread= */ false);
+            } catch (RuntimeException outage) {
+                engine.report(outage); // The message is durable, and the upkeep starts its run.
+            }
+        }
+        CallingThread.afterTransaction(() -> engine.messageSent(to.name(), to.key()));
+        return delivery;
+    }
+
+    private byte[] encodeMessage(Object payload) {
+        Values values = operation.valuesOf(payload.getClass());
+        byte[] bytes = Misuses.checking(() -> values.encode(payload));
+        values.decode(bytes, 0); // Fails before anything is stored if the payload cannot be read back.
+        return bytes;
     }
 
     /**
@@ -216,6 +244,9 @@ public final class Served extends WorkflowVersion {
         } finally {
             executions.remove(execution);
             engine.signal(execution.run);
+            if (hasQueues()) {
+                engine.examineQueue(execution.run);
+            }
         }
     }
 }

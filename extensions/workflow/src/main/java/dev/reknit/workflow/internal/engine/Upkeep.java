@@ -6,11 +6,15 @@ import dev.reknit.workflow.internal.RunStore.Count;
 import dev.reknit.workflow.internal.RunStore.SlowStep;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.ChildRetention;
+import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.operator.Monitoring;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +27,7 @@ import java.util.stream.Stream;
  * <p>{@link #runBatch} does them at three rates:
  *
  * <ul>
- *   <li>Each call wakes the receivers and publishes the slow steps.
+ *   <li>Each call wakes the receivers, runs the {@link QueueDispatcher}, and publishes the slow steps.
  *   <li>Every ten seconds, at {@link #nextPurge}, it purges. After a full batch it asks to be called again at once.
  *   <li>After a complete purge it counts, if this process has changed a run or {@link #nextIdleCount} has come. While
  *       any run is blocked, it always counts, because only a count leads to the replay of that run.
@@ -62,6 +66,9 @@ final class Upkeep {
     /** Set by {@link #markCountsStale}, and cleared by the next count. */
     private volatile boolean countsAreStale;
 
+    /** By the id of a run that is being replaced, perhaps in a transaction that has yet to commit. */
+    private final Map<UUID, RetainedChildren> ofReplaced = new ConcurrentHashMap<>();
+
     private long nextPurge;
     private long nextIdleCount;
 
@@ -82,6 +89,13 @@ final class Upkeep {
     void markCountsStale() {
         if (!countsAreStale) {
             countsAreStale = true;
+        }
+    }
+
+    /** Releases some children before the first purge that finds their parent gone. */
+    void releaseOnceOrphaned(RetainedChildren family) {
+        if (!family.children().isEmpty()) {
+            ofReplaced.put(family.parent().id(), family);
         }
     }
 
@@ -114,6 +128,7 @@ final class Upkeep {
         if (hasWoken) {
             engine.wakeAll();
         }
+        engine.queues.dispatchPending();
         long now = store.now();
         publishSlowSteps(now);
         boolean startupJustEnded = starting.get() && now >= startupEnd;
@@ -125,6 +140,7 @@ final class Upkeep {
         if (now < nextPurge && !isUrgent) {
             return hasWoken;
         }
+        ofReplaced.values().removeIf(each -> each.releaseIfOrphaned(store));
         int purgedRuns = ChildRetention.purge(store, BATCH);
         if (purgedRuns > 0) {
             markCountsStale();
@@ -139,7 +155,7 @@ final class Upkeep {
             countAndCheckRuns(now, startupJustEnded, newlyServed);
         }
         nextPurge = now + INTERVAL_MILLIS;
-        return hasWoken;
+        return engine.queues.sweep() || hasWoken;
     }
 
     private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> newlyServed) {

@@ -127,7 +127,7 @@ public final class ChildRuns {
         WorkflowVersion served = call.served();
         RunStore store = execution.engine.store();
         long now = execution.now();
-        UUID id = childId(execution.run, position, name);
+        UUID id = ParentLink.childId(execution.run, position, name);
         String key = served.operation.hasKey() ? call.key(execution) : id.toString();
         // This process owns the child within the commit, so that it can append the link.
         StoredRun child = served.newRun(id, key, RunState.RUNNING, now, /* claims= */ 0);
@@ -139,7 +139,7 @@ public final class ChildRuns {
             StoredRun keyHolder = begin(child, start);
             // Another run may already have the key. Replace it if it no longer needs the key.
             if (served.freesKey(keyHolder)) {
-                keyHolder = store.replace(keyHolder, child, start);
+                keyHolder = execution.engine.replace(keyHolder, child, start);
             }
             if (!keyHolder.id().equals(child.id())) {
                 throw new RefusedCallException("the key " + child.key() + " of its child " + child.name()
@@ -150,14 +150,6 @@ public final class ChildRuns {
         });
         execution.engine.wake(child.name());
         return record;
-    }
-
-    /**
-     * Derives the id of a child, which is also its key unless it has a {@code @Key}. A parent that is restored from a
-     * backup therefore starts the same child again, whose steps then have the same keys.
-     */
-    static UUID childId(StoredRun parent, int position, String recordName) {
-        return WaitRecords.hash(parent.id().toString(), Integer.toString(position), recordName);
     }
 
     private StoredRun begin(StoredRun child, StoredRecord start) {

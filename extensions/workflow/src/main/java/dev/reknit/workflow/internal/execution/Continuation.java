@@ -9,7 +9,9 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.history.WaitRecords;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -48,11 +50,13 @@ public final class Continuation {
 
     // ---- Reading the latest continuation
 
-    /** Consumes the records before those of the body: parent link, continuation and carried-over published value. */
+    /** Consumes the records before those of the body: the run's origin, a continuation and its published value. */
     void consumePreamble(Replay history) {
         for (StoredRecord each = history.peek(); each != null; each = history.peek()) {
             if (each.kind() == Kind.PATCH && each.name().equals(NAME)) {
                 latestContinuation = each;
+            } else if (QueuedStart.is(each)) {
+                execution.waits.noteStartedBy(WaitRecords.messageId(each.payload()));
             } else if (!ParentLink.is(each) && !isCarriedOverValue(each)) {
                 return;
             }
@@ -142,7 +146,9 @@ public final class Continuation {
         RunStore store = execution.engine.store();
         long now = execution.now();
         List<StoredRecord> records = execution.records();
-        int keptRecords = ParentLink.in(records) == null ? 1 : 2; // The start record, and a child's link to its parent.
+        // The start record stays, and so does the one that shows that a parent or a message has started the run.
+        int keptRecords =
+                records.size() > 1 && (ParentLink.is(records.get(1)) || QueuedStart.is(records.get(1))) ? 2 : 1;
         // The attempt field of a continuation's record counts the continuations of the run.
         int count = latestContinuation == null ? 1 : latestContinuation.attempt() + 1;
         StoredRecord first = new StoredRecord(

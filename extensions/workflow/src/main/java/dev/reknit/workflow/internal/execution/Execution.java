@@ -106,6 +106,7 @@ public final class Execution {
     private int position;
 
     private volatile RunStore.@Nullable SlowStep step;
+    private boolean hasEnteredStep;
 
     /** Collects the calls while the lambda of {@code startChild} or {@code continueWith} runs; otherwise null. */
     private @Nullable List<DeferredCall> deferred;
@@ -187,6 +188,8 @@ public final class Execution {
         } catch (Halt stop) {
             // The run is not released if inEitherOrder is about to execute it again.
             return order.needsSecondExecution(halt) ? null : ending.release(stop);
+        } catch (OutOfMemoryError error) {
+            return ending.release(blockForHeap(error));
         } catch (Throwable broken) {
             return ending.release(block("it cannot be executed", broken));
         } finally {
@@ -346,6 +349,7 @@ public final class Execution {
     /** Hides this execution until {@link #leaveStep}, so that a step that another step calls is not recorded. */
     public void enterStep() {
         CURRENT.set(null);
+        hasEnteredStep = true;
         patches.noteStepBegins();
     }
 
@@ -706,6 +710,16 @@ public final class Execution {
     /** Blocks the run until an operator acts. */
     public Halt block(String reason, @Nullable Throwable cause) {
         return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
+    }
+
+    /**
+     * Blocks a run until its next replay, because other code may have filled the heap. If a repeated step has again
+     * left no record, its own outcome may be too large, so the run then waits for an operator.
+     */
+    Halt blockForHeap(OutOfMemoryError error) {
+        return hasEnteredStep && unwritten == null && history.sameBlock(describe(RunReason.NO_HEAP, error)) != null
+                ? block("it has thrown an error", error)
+                : blockUntilReplayed(RunReason.NO_HEAP, error);
     }
 
     /** Blocks a <em>misfit</em>: a run whose code does not fit its history or its values. */

@@ -1,10 +1,12 @@
 package dev.reknit.workflow.internal.execution;
 
+import dev.reknit.workflow.internal.RunStore.Address;
 import dev.reknit.workflow.internal.RunStore.Feed;
 import dev.reknit.workflow.internal.RunStore.Inbox;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,32 +24,57 @@ final class Mailbox {
 
     private final Inbox inbox;
     private final StoredRun run;
+    private final WorkflowVersion workflow;
     private final @Nullable Feed feed;
 
     /** The reported messages of each topic, oldest first and without their payloads. */
     private final Map<String, Map<UUID, Message>> queues = new HashMap<>();
 
-    Mailbox(Inbox inbox, StoredRun run) {
+    /** The topics for which this execution has read the queue of its key. */
+    private final Set<String> searchedTopics = new HashSet<>();
+
+    Mailbox(Inbox inbox, StoredRun run, WorkflowVersion workflow) {
+        this.workflow = workflow;
         this.inbox = inbox;
         this.run = run;
         feed = inbox.open(run);
     }
 
-    /** Returns the same message as {@link Inbox#next}. */
+    /**
+     * Returns the older of the next messages of {@code send} and {@code sendOrStart}. Unless the workflow is known to
+     * get the latter, looks for them only once for each topic, and before a timeout.
+     */
     @Nullable
-    Message next(String topic, long sentBy, Set<UUID> received) {
+    Message next(String topic, long sentBy, Set<UUID> received, boolean isLastRead) {
+        Message plain = nextInInbox(topic, sentBy, received);
+        boolean readsQueue = workflow.hasQueues() || searchedTopics.add(topic) || (isLastRead && plain == null);
+        Message queued = readsQueue && !topic.equals(Message.INTERNAL)
+                ? inbox.firstQueued(new Address(run.name(), run.key()), topic, sentBy)
+                : null;
+        if (queued == null) {
+            return plain;
+        }
+        workflow.noteQueue();
+        if (plain == null) { // One of each kind may have arrived between the two reads.
+            plain = nextInInbox(topic, sentBy, received);
+        }
+        return plain != null && plain.sent() < queued.sent() ? plain : queued;
+    }
+
+    /** Returns the same message as {@link Inbox#next}. */
+    private @Nullable Message nextInInbox(String topic, long sentBy, Set<UUID> received) {
         if (feed == null || received.size() <= MAX_SKIPPED) {
             return inbox.next(run, topic, sentBy, received);
         }
-        Message queued = firstQueued(feed, topic, sentBy, received);
-        if (queued != null) {
-            return queued;
+        Message reported = firstReported(feed, topic, sentBy, received);
+        if (reported != null) {
+            return reported;
         }
         feed.poll().forEach(each -> queue(each.topic()).putIfAbsent(each.id(), each));
-        return firstQueued(feed, topic, sentBy, received);
+        return firstReported(feed, topic, sentBy, received);
     }
 
-    private @Nullable Message firstQueued(Feed source, String topic, long sentBy, Set<UUID> received) {
+    private @Nullable Message firstReported(Feed source, String topic, long sentBy, Set<UUID> received) {
         for (Iterator<Message> queue = queue(topic).values().iterator(); queue.hasNext(); ) {
             Message each = queue.next();
             if (received.contains(each.id())) {

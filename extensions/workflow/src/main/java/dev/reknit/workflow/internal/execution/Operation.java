@@ -149,7 +149,7 @@ public final class Operation {
         return encodingsByType.computeIfAbsent(type, any -> new Values(values.loader, Stream.of(type)));
     }
 
-    boolean hasKey() {
+    public boolean hasKey() {
         return keyIndex >= 0;
     }
 

@@ -103,6 +103,9 @@ public final class RunEnding {
         if (failure == null) {
             return;
         }
+        if (failure instanceof OutOfMemoryError error) { // That of a step has already halted the execution.
+            throw execution.blockForHeap(error);
+        }
         execution.haltUnlessRecordable(failure);
         // Both calls halt if their case applies. They are skipped if the history continues, because earlier code has
         // then begun to compensate the run, or the code does not fit.
@@ -295,6 +298,9 @@ public final class RunEnding {
 
     private static String describeBlock(String reason, @Nullable Throwable cause) {
         String misuse = cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "";
+        if (reason.startsWith(RunReason.NO_HEAP)) {
+            return "is blocked: " + reason + ". It continues by itself";
+        }
         String remedy = new RunReason(reason).isMisfit()
                 ? ". It continues by itself once its code is restored or fixed"
                 : ". Retry, cancel or abandon it with reknit runs";

@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal.execution;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,9 @@ public interface RunOwner {
     boolean release(StoredRun run, Halt halt);
 
     void cancel(StoredRun run);
+
+    /** Like {@link RunStore#replace}, and releases the children of the replaced run after the commit. */
+    StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start);
 
     /** Notes that a run has written a record. */
     void progressed(StoredRun run);

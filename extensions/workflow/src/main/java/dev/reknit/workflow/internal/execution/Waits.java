@@ -5,10 +5,13 @@ import static dev.reknit.workflow.internal.history.WaitRecords.messageId;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.RunStore.Address;
+import dev.reknit.workflow.internal.RunStore.Inbox;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.values.Values;
@@ -69,6 +72,9 @@ public final class Waits {
     /** The ids of the messages that the body has received. They stay in the inbox, so each read must skip them. */
     private final Set<UUID> received = new HashSet<>();
 
+    /** The id of the queued message that has started the run; null once this execution has received a queued one. */
+    private @Nullable UUID starter;
+
     /** Null if the execution only verifies a history. */
     private @Nullable Mailbox mailbox;
 
@@ -95,7 +101,7 @@ public final class Waits {
     }
 
     void openMailbox() {
-        mailbox = new Mailbox(execution.engine.store().inbox(), execution.run);
+        mailbox = new Mailbox(execution.engine.store().inbox(), execution.run, execution.served);
     }
 
     void closeMailbox() {
@@ -225,7 +231,11 @@ public final class Waits {
                 record = execution.record(position, Kind.MESSAGE, name, withId(message));
                 check.accept(record);
             }
-            execution.append(record);
+            if (message != null && isQueued(message)) {
+                appendAndDequeue(record, message);
+            } else {
+                execution.append(record);
+            }
         }
         if (record.kind() == Kind.MESSAGE) {
             received.add(Objects.requireNonNull(messageId(record.payload())));
@@ -233,6 +243,29 @@ public final class Waits {
             timedOutPosition = position;
         }
         return record;
+    }
+
+    private static boolean isQueued(Message message) {
+        return message.name().endsWith(Message.QUEUED);
+    }
+
+    void noteStartedBy(@Nullable UUID message) {
+        starter = message;
+        execution.served.noteQueue();
+    }
+
+    /** If the message takes the place of the one that has started the run, that one may start another run. */
+    private void appendAndDequeue(StoredRecord record, Message message) {
+        Inbox inbox = execution.engine.store().inbox();
+        UUID overtaken = message.id().equals(starter) || received.contains(starter) ? null : starter;
+        execution.appendTogether(record, append -> {
+            append.run();
+            inbox.dequeue(message, record.time() + execution.run.keep());
+            if (overtaken != null) {
+                inbox.setSpent(Address.ofQueue(message.name(), message.key()), overtaken, false);
+            }
+        });
+        starter = null;
     }
 
     /**
@@ -254,7 +287,7 @@ public final class Waits {
             execution.haltIfCancelled();
             // Check the time before reading, so that no message that arrived in time is missed.
             boolean expired = execution.now() >= due;
-            Message message = readMessage(request.topic, request.sentBy(due, isFirstRead));
+            Message message = readMessage(request.topic, request.sentBy(due, isFirstRead), expired);
             if (message != null || expired) {
                 mailbox().endWait();
                 return message;
@@ -307,12 +340,15 @@ public final class Waits {
 
     /** Returns at the time {@code until}, after a cancellation, or once a message that was sent in time is stored. */
     private void awaitMessageOnThread(String topic, long due, long until) {
-        awaitOnThread(until, /* forChild= */ topic.equals(Message.INTERNAL), () -> readMessage(topic, due) != null);
+        awaitOnThread(
+                until,
+                /* forChild= */ topic.equals(Message.INTERNAL),
+                () -> readMessage(topic, due, /* isLastRead= */ false) != null);
     }
 
-    private @Nullable Message readMessage(String topic, long sentBy) {
+    private @Nullable Message readMessage(String topic, long sentBy, boolean isLastRead) {
         return execution
-                .accessStore(() -> Optional.ofNullable(mailbox().next(topic, sentBy, received)))
+                .accessStore(() -> Optional.ofNullable(mailbox().next(topic, sentBy, received, isLastRead)))
                 .orElse(null);
     }
 
@@ -321,11 +357,8 @@ public final class Waits {
     }
 
     private static byte[] withId(Message message) {
-        return ByteBuffer.allocate(WaitRecords.ID_BYTES + message.payload().length)
-                .putLong(message.id().getMostSignificantBits())
-                .putLong(message.id().getLeastSignificantBits())
-                .put(message.payload())
-                .array();
+        byte[] value = isQueued(message) ? QueuedStart.decode(message.payload()).value() : message.payload();
+        return WaitRecords.withId(message.id(), value);
     }
 
     @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.

@@ -32,6 +32,8 @@ public abstract class WorkflowVersion {
 
     final Function<Execution, TestSupport.Mocks> mocks;
 
+    private volatile boolean hasQueues;
+
     protected WorkflowVersion(RunOwner owner, Operation operation, Object receiver) {
         this.owner = owner;
         this.operation = operation;
@@ -45,6 +47,16 @@ public abstract class WorkflowVersion {
 
     /** Returns whether this process is ceasing to serve the workflow, so that its executions must halt. */
     public abstract boolean isStopping();
+
+    /** Notes that the workflow gets messages of {@code sendOrStart}. */
+    public void noteQueue() {
+        hasQueues = true;
+    }
+
+    /** Returns whether this process has seen such a message. Until then, it saves most reads of the queues. */
+    public boolean hasQueues() {
+        return hasQueues;
+    }
 
     public byte[] startPayload(@Nullable Object[] arguments) {
         return Misuses.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));

@@ -68,6 +68,14 @@ public record ParentLink(String workflow, String key, int attempt) {
         return workflow.equals(run.name()) && key.equals(run.key());
     }
 
+    /**
+     * Derives the id of a child, which is also its key unless it has a {@code @Key}. A parent that is restored from a
+     * backup therefore starts the same child again, whose steps then have the same keys.
+     */
+    public static UUID childId(StoredRun parent, int position, String recordName) {
+        return WaitRecords.hash(parent.id().toString(), Integer.toString(position), recordName);
+    }
+
     /** Returns the id of the message with the outcome of one attempt of a child. */
     public static UUID messageId(UUID child, int attempt) {
         return attempt == 1 ? child : WaitRecords.hash(child.toString(), Integer.toString(attempt));

@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds and reports the messages that a run has not received. A message stays in the inbox, so only a {@code MESSAGE}
@@ -28,7 +30,25 @@ public final class UnreadMessages {
     public static List<Message> of(RunStore store, String workflow, String key) {
         List<Message> sent = store.inbox().list(workflow, key);
         StoredRun run = sent.isEmpty() ? null : store.find(workflow, key);
-        return run == null ? sent : among(sent, store.index().records(run));
+        return withQueued(run == null ? sent : among(sent, store.index().records(run)), store, workflow, key);
+    }
+
+    /** Adds the queued messages of a key to its other unread messages, in the order of their times. */
+    public static List<Message> withQueued(List<Message> unread, RunStore store, String workflow, String key) {
+        List<Message> queued = queued(store, workflow, key);
+        return queued.isEmpty()
+                ? unread
+                : Stream.concat(queued.stream(), unread.stream())
+                        .sorted(Comparator.comparingLong(Message::sent))
+                        .toList();
+    }
+
+    /** Returns the unread messages of {@code sendOrStart}, under the name of their workflow. */
+    public static List<Message> queued(RunStore store, String workflow, String key) {
+        return store.inbox().list(workflow + Message.QUEUED, key).stream()
+                .map(each -> new Message(
+                        each.id(), workflow, key, each.topic(), each.sent(), each.expires(), each.payload()))
+                .toList();
     }
 
     /** Returns the application's messages that have no record in a history. */

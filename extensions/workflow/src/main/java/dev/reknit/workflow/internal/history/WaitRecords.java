@@ -14,6 +14,15 @@ public final class WaitRecords {
 
     private WaitRecords() {}
 
+    /** Returns the payload of a record that has the id and the value of a message. */
+    public static byte[] withId(UUID id, byte[] value) {
+        return ByteBuffer.allocate(ID_BYTES + value.length)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .put(value)
+                .array();
+    }
+
     /** Returns the id of the message in the payload of a record; null if the payload is not readable. */
     public static @Nullable UUID messageId(byte[] payload) {
         ByteBuffer id = ByteBuffer.wrap(payload);

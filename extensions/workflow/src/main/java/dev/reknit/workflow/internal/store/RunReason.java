@@ -47,6 +47,9 @@ public record RunReason(String text) {
     /** Begins the reason of a parent that its child has blocked. */
     public static final String CHILD = "its child ";
 
+    /** Begins the reason of a run that has met a full heap outside of its steps. */
+    public static final String NO_HEAP = "the heap was exhausted";
+
     /** Begins and ends a mark. */
     public static final String MARK_DELIMITER = "\u001f";
 
@@ -131,7 +134,7 @@ public record RunReason(String text) {
 
     /** Returns whether a blocked run is replayed when it is due. That is safe, because a replay has no effects. */
     public boolean isReplayedAutomatically() {
-        return isMisfit() || isBlockedByChild();
+        return isMisfit() || isBlockedByChild() || text.startsWith(NO_HEAP);
     }
 
     public boolean isAbandoned() {
