@@ -156,14 +156,15 @@ final class LockSections {
         count++;
     }
 
-    /** Shortens the sections after the log has shrunk, and removes the last one if nothing is left of it. */
-    void limitPositions() {
+    /** Shortens the sections after the log has shrunk, and removes the empty ones beyond a count. */
+    void limitPositions(int minCount) {
         for (int i = count - 1; i >= 0 && ended.get(i).to > log.mark(); i--) {
             ended.get(i).to = log.mark();
             ended.get(i).from = Math.min(ended.get(i).from, log.mark());
         }
-        Section last = count == 0 ? null : ended.get(count - 1);
-        if (last != null && last.from == last.to && isCovered(last)) {
+        while (count > minCount
+                && ended.get(count - 1).from == ended.get(count - 1).to
+                && isCovered(ended.get(count - 1))) {
             leave(ended.get(--count), /* isUndone= */ false);
         }
     }

@@ -602,7 +602,7 @@ final class LogScope extends CopyingScope {
                 caches.end(outer.caches());
             }
             compensations.end(outer.compensations);
-            log.sections.limitPositions();
+            log.sections.limitPositions(sectionsBefore);
         }
     }
 

@@ -60,6 +60,9 @@ final class Rollback {
         this.failures = failures;
         this.snapshots = snapshots;
         restored = 0;
+        if (!conflicts.isEmpty()) { // Left by a rollback that has thrown.
+            conflicts.clear();
+        }
     }
 
     /** Decides which changes stay because of other threads, and removes their touches. */
