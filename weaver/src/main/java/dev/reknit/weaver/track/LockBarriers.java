@@ -110,7 +110,22 @@ final class LockBarriers extends MethodVisitor {
                 super.visitInsn(Opcodes.DUP);
                 barriers.locking(!body.isStatic());
             }
+        } else if (owner.startsWith("java/util/concurrent/locks/") && name.equals("tryLock")) {
+            beforeTimedLock();
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+    }
+
+    /** Reports the lock in the stack {@code lock, time, unit}. */
+    private void beforeTimedLock() {
+        super.visitInsn(Opcodes.DUP_X2);
+        super.visitInsn(Opcodes.POP); // lock, unit, time
+        super.visitInsn(Opcodes.DUP2_X2);
+        super.visitInsn(Opcodes.POP2); // time, lock, unit
+        super.visitInsn(Opcodes.DUP2_X2);
+        super.visitInsn(Opcodes.POP); // lock, unit, time, lock
+        barriers.locking(!body.isStatic());
+        super.visitInsn(Opcodes.DUP2_X1);
+        super.visitInsn(Opcodes.POP2);
     }
 }

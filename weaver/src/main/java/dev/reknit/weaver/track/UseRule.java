@@ -91,6 +91,9 @@ record UseRule(Announcement announcement, List<Operand> operands) {
         if (owner.startsWith("java/util/") && owner.endsWith("Iterator")) {
             return name.equals("remove") || name.equals("set") || name.equals("add");
         }
+        if (owner.equals("java/lang/Iterable") && name.equals("iterator")) {
+            return true; // A library's iterator may consume its source.
+        }
         return (owner.startsWith("java/nio/") && JdkTouchRules.isMutable(owner))
                 || (touch == Barrier.WRITING && !READING.contains(name) && !JdkTouchRules.returnsView(owner, name));
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import java.nio.Buffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TransferQueue;
 import java.util.function.Function;
@@ -81,6 +83,10 @@ final class CallUses {
     private boolean isInOpaque;
 
     private boolean isBlind;
+
+    /** Whether views have written without windows, but to no object of {@code java.util.concurrent}. */
+    private boolean isBlindToPlain;
+
     private boolean hasPassedWoven;
     private boolean hasWrittenView;
 
@@ -212,9 +218,12 @@ final class CallUses {
         WatchedObject found = find(target);
         boolean isAssignment = member.startsWith("=");
         boolean isJdk = TypeRules.isJdk(target.getClass());
+        if (isJdk && member.equals("iterator")) {
+            return;
+        }
         if (found != null && isAssignment && target instanceof Tracked) {
             openField(found, member);
-        } else if (found != null && (found.map != null || isAssignment || (isJdk && !isView(target)))) {
+        } else if (found != null && (isAssignment || (isJdk ? !isView(target) : found.map != null))) {
             openDirect(found, key, member);
         } else if (!isJdk && !isAssignment) {
             if (!PartLayout.hidesTarget(target)) { // A view of a tracked collection logs its changes.
@@ -223,7 +232,7 @@ final class CallUses {
         } else if (SynchronizedViews.unwrap(target) != target) {
             log.sections.locking(target, target);
             windows.add(new Window(List.of(), "", null, target));
-        } else if (isJdk && isView(target)) {
+        } else if (isJdk && mayBeView(target, found)) {
             openBehind(target);
         }
     }
@@ -253,7 +262,7 @@ final class CallUses {
                 && (object.getClass().isHidden() || object.getClass().isAnonymousClass())) {
             abandonMeter(windows.get(windows.size() - 1));
         }
-        if (TypeRules.isJdk(object.getClass()) && isView(object)) {
+        if (TypeRules.isJdk(object.getClass()) && mayBeView(object, found)) {
             openBehind(object);
         }
         aliases.add(object);
@@ -305,6 +314,11 @@ final class CallUses {
                         && !name.startsWith("java.util.Collections$Empty"));
     }
 
+    /** A range of a sorted set has the class of that set. */
+    private static boolean mayBeView(Object object, @Nullable WatchedObject found) {
+        return isView(object) || (found == null && object instanceof SortedSet);
+    }
+
     /** Opens windows on all objects that a view may write to. */
     private void openBehind(Object view) {
         hasWrittenView = true;
@@ -313,12 +327,14 @@ final class CallUses {
         }
         Class<?> host = view.getClass().getNestHost();
         boolean isOfHost = Collection.class.isAssignableFrom(host) || Map.class.isAssignableFrom(host);
+        boolean mayBeOfConcurrent =
+                host.getPackageName().equals("java.util.concurrent") || !(isOfHost || host == Arrays.class);
         viewWork += watched.size();
         if (viewWork > FREE_WORK + (long) FREE_COPIES * watched.size()) {
-            isBlind = true;
+            isBlind |= mayBeOfConcurrent;
+            isBlindToPlain = true;
             return;
         }
-        boolean isOfConcurrent = view.getClass().getPackageName().equals("java.util.concurrent");
         for (WatchedObject each : List.copyOf(watched.values())) {
             Object object = each.object;
             boolean isContainer = object instanceof Collection
@@ -327,7 +343,7 @@ final class CallUses {
                     || object instanceof Buffer
                     || object.getClass().isArray();
             boolean isConcurrent = object.getClass().getPackageName().equals("java.util.concurrent");
-            if (isContainer && (!isOfHost || isOfConcurrent || !isConcurrent)) {
+            if (isContainer && (mayBeOfConcurrent || !isConcurrent)) {
                 openDirect(each, null, "");
             }
         }
@@ -501,6 +517,11 @@ final class CallUses {
                 groupOf(each).forEach(member -> reached.add(member.object));
             }
         }
+        for (WatchedObject each : watched.values()) {
+            if (isBlindToPlain && !each.object.getClass().getPackageName().startsWith("java.util.concurrent")) {
+                reached.add(each.object);
+            }
+        }
         return reached;
     }
 
@@ -523,6 +544,7 @@ final class CallUses {
     void clear() {
         isInOpaque = false;
         isBlind = false;
+        isBlindToPlain = false;
         hasPassedWoven = false;
         hasWrittenView = false;
         aliases.clear();

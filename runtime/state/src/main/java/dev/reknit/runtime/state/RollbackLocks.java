@@ -49,21 +49,25 @@ final class RollbackLocks {
                 monitors.add(each);
             }
         }
-        synchronized (monitors.size() == 1 ? monitors.get(0) : this) {
-            try {
-                acquireAll();
-                rollback.run();
-            } finally {
+        long began = System.nanoTime();
+        while (true) {
+            Lock busy;
+            synchronized (monitors.size() == 1 ? monitors.get(0) : this) {
+                try {
+                    busy = tryAll();
+                    if (busy == null) {
+                        rollback.run();
+                        return;
+                    }
+                } finally {
+                    releaseAll();
+                }
+            }
+            // The lock's owner may need the monitor, and the monitor's owner the lock.
+            await(busy, began);
+            if (monitors.size() == 1) {
                 releaseAll();
             }
-        }
-    }
-
-    private void acquireAll() {
-        long began = System.nanoTime();
-        for (Lock busy = tryAll(); busy != null; busy = tryAll()) {
-            releaseAll();
-            await(busy, began);
         }
     }
 
