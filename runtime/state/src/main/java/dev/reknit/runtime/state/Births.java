@@ -80,17 +80,13 @@ public final class Births {
 
     /** Called by the code of a class that has a transient field for mutable objects. */
     public static void usingTransients(UndoLog log) {
-        Births births = log.births;
-        if (!births.usesTransients) {
-            births.usesTransients = true;
-            births.knownFor = 0;
-        }
+        log.births.usesTransients = true;
     }
 
     private Births refreshed() {
         if (knownFor != log.epoch() || depth != log.depth()) {
             mayBeReplayed = log.scopes().mayBeReplayed() || log.isInRepeatable();
-            long birth = log.epoch() | BORN | (mayBeReplayed || usesTransients ? LOGGED : 0);
+            long birth = log.epoch() | BORN | (mayBeReplayed ? LOGGED : 0);
             // The code of earlier releases does not report its transient fields.
             current = log.scopes().innermost().hasUseBarriers() ? birth : 0;
             knownFor = log.epoch();
@@ -110,7 +106,7 @@ public final class Births {
         }
         if (log.isOfOutermostCall(epochOf(birth))) {
             hasLogged = true;
-            if ((birth & LOGGED) == 0 && epochOf(birth) < log.scopeEpoch()) {
+            if ((birth & LOGGED) == 0 && !usesTransients && epochOf(birth) < log.scopeEpoch()) {
                 log.scope(log.scopes().lastUpTo(epochOf(birth))).redundant.hasEntriesOfNew = true;
             }
         }
@@ -118,7 +114,7 @@ public final class Births {
     }
 
     private boolean isUnloggedSince(long epoch, Marked object, long birth) {
-        return (birth & LOGGED) == 0 && isBornSince(epoch, birth) && !isLasting(object);
+        return (birth & LOGGED) == 0 && !usesTransients && isBornSince(epoch, birth) && !isLasting(object);
     }
 
     boolean isBornSince(long epoch, long birth) {
@@ -154,7 +150,7 @@ public final class Births {
         outer.hasEntriesOfNew = false;
         long outerStamp = log.stampOf(scope.outerEpoch());
         for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) {
-            if (!(entry.changed() instanceof Marked object)) {
+            if (!(entry.target() instanceof Marked object)) {
                 continue;
             }
             if (parts != null) {
@@ -180,7 +176,9 @@ public final class Births {
         }
         UndoLog paused = UndoLog.pause();
         try {
-            if (log.rollback().spared.addAll(carriedBy(failure, scope))) {
+            Set<Object> carried = carriedBy(failure, scope);
+            log.rollback().spared.addAll(carried);
+            if (carried.stream().anyMatch(Tracked.class::isInstance)) {
                 log.invalidateStamps(); // They must not outlive the entries that are not undone.
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError unreadable) {

@@ -304,6 +304,9 @@ final class CallUses {
 
     /** Returns whether an object of the JDK may write to another object that it does not expose. */
     static boolean isView(Object object) {
+        if (object instanceof Number || object instanceof String) { // A failing test for an interface is far slower.
+            return false;
+        }
         boolean isContainer = object instanceof Collection || object instanceof Map || object instanceof Map.Entry;
         String name = object.getClass().getName();
         return object instanceof Buffer
@@ -371,16 +374,10 @@ final class CallUses {
         WatchedSlot ofKey =
                 key != null && target.map != null && KEYED.contains(member) ? target.slotOf(key, ++clock) : null;
         List<WatchedSlot> slots = ofKey != null ? List.of(ofKey) : target.allSlots(++clock);
-
-        Object object = target.object;
         boolean isExhausted =
                 ofKey == null && !charge(target, target.slots.get(0).last.size());
-        boolean countsQuickly = !(object instanceof Queue && target.traits.isConcurrent())
-                || (object instanceof BlockingQueue && !(object instanceof TransferQueue));
-        boolean hasOutline =
-                target.traits.isJdk() && (object instanceof Collection || object instanceof Map) && countsQuickly;
         open(slots);
-        if (isExhausted && !hasOutline) {
+        if (isExhausted && !hasOutline(target)) {
             target.isPinned = true;
             return;
         }
@@ -388,6 +385,13 @@ final class CallUses {
             slots.get(0).compareOutline();
         }
         windows.add(new Window(slots, member, null, null));
+    }
+
+    private static boolean hasOutline(WatchedObject target) {
+        Object object = target.object;
+        boolean countsQuickly = !(object instanceof Queue && target.traits.isConcurrent())
+                || (object instanceof BlockingQueue && !(object instanceof TransferQueue));
+        return target.traits.isJdk() && (object instanceof Collection || object instanceof Map) && countsQuickly;
     }
 
     private void openGroup(WatchedObject root) {

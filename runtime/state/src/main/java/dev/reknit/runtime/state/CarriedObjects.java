@@ -19,11 +19,19 @@ final class CarriedObjects {
 
     private CarriedObjects() {}
 
-    /** Returns the mutable values in the fields of an exception and its causes. */
+    /** Returns the mutable values in the fields of an exception, its causes and those that it has suppressed. */
     static List<Object> roots(Throwable failure) {
         List<Object> roots = new ArrayList<>(0);
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
-        for (Throwable each = failure; each != null && seen.add(each); each = each.getCause()) {
+        Deque<Throwable> pending = new ArrayDeque<>(2);
+        for (Throwable each = failure; each != null; each = pending.poll()) {
+            if (!seen.add(each)) {
+                continue;
+            }
+            Collections.addAll(pending, each.getSuppressed());
+            if (each.getCause() != null) {
+                pending.add(each.getCause());
+            }
             for (Field field : Wrappers.FIELDS.get(each.getClass())) {
                 try {
                     Object value = FollowedFields.mayLeadToPart(field) ? field.get(each) : null;

@@ -49,7 +49,7 @@ public final class CopyRules {
 
     /** Returns whether a scope must copy an object before application code accesses it; false for null. */
     public static boolean isCopied(@Nullable Object object) {
-        return object != null && COPIED.get(object.getClass());
+        return object != null && !(object instanceof String) && COPIED.get(object.getClass());
     }
 
     /**

@@ -45,10 +45,20 @@ final class EntryCursor {
         return log.references[position];
     }
 
+    private @Nullable Object lastValue() {
+        return log.references[end - 2];
+    }
+
     /** Returns the {@linkplain Undo#changed changed object}; null if the entry is not about state. */
     @Nullable
     Object changed() {
-        return undo().isAboutState && position < end - 1 ? undo().changed(firstValue(), log.references[end - 2]) : null;
+        return undo().isAboutState && position < end - 1 ? undo().changed(firstValue(), lastValue()) : null;
+    }
+
+    /** Like {@link #changed}, but also returns the map of a key set that has not changed it so far. */
+    @Nullable
+    Object target() {
+        return undo().commutes() && lastValue() instanceof TrackedCollection map ? map : changed();
     }
 
     /** Returns the {@linkplain Undo#location location} within that object. */
@@ -69,7 +79,7 @@ final class EntryCursor {
         if (undo() == FieldsUndo.FIELDS) {
             return log.numbers[endOfNumbers - 2];
         }
-        return changed() instanceof Marked marked && marked instanceof TrackedCollection ? marked.reknit$birth() : 0;
+        return target() instanceof Marked marked && marked instanceof TrackedCollection ? marked.reknit$birth() : 0;
     }
 
     void drop() {

@@ -85,6 +85,16 @@ final class LockSections {
         }
     }
 
+    /** Returns whether another thread must learn of each write under the application's locks that this one holds. */
+    boolean isRecorded() {
+        for (int i = 1; i < held.size(); i += 2) {
+            if (InstanceLock.of(held.get(i)).history().hasOtherThread()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns a value for {@link #unlockFrom}. */
     int heldCount() {
         return held.size();

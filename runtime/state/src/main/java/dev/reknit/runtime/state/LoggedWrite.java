@@ -66,10 +66,13 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
     /** Adds the writes of an entry that is no snapshot. */
     static void addTo(List<LoggedWrite> writes, EntryCursor entry, UndoLog log) {
         Object object = entry.changed();
-        if (object == null
-                || object instanceof Several
-                || object instanceof Undo
-                || entry.undo().commutes()) {
+        if (object == null || object instanceof Several || object instanceof Undo) {
+            return;
+        }
+        if (entry.undo().commutes()) {
+            if (entry.birth() != 0) { // It overwrites nothing, but is lost if the collection's creation is undone.
+                writes.add(new LoggedWrite(object, new Object(), entry.birth()));
+            }
             return;
         }
         if (entry.undo() != ArrayLog.WHOLE) {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepeatedWrites {
     /** The number of references in a scope's entries from which repetitions are dropped. */
-    static final int MIN_REFERENCES = 512;
+    static final int MIN_REFERENCES = 8192;
 
+    private static final int REFERENCES_PER_TABLE = 512;
     private static final int REFERENCES_PER_ELEMENT = 8;
 
     private final UndoLog log;
@@ -60,7 +61,7 @@ final class RepeatedWrites {
     }
 
     private boolean isRepeated(EntryCursor entry) {
-        Object collection = entry.undo().commutes() ? null : entry.changed();
+        Object collection = entry.target();
         if (!(collection instanceof TrackedCollection)) {
             return false;
         }
@@ -75,7 +76,7 @@ final class RepeatedWrites {
         if (positions == null) {
             // A call that writes many small collections once each would pay for a table per collection.
             if (log.mark() - start
-                    < (long) REFERENCES_PER_ELEMENT * size(collection) + (long) logged.size() * MIN_REFERENCES) {
+                    < (long) REFERENCES_PER_ELEMENT * size(collection) + (long) logged.size() * REFERENCES_PER_TABLE) {
                 return false;
             }
             positions = new HashMap<>();
@@ -83,7 +84,9 @@ final class RepeatedWrites {
         }
         Location location = new Location(kind, entry.key());
         Integer older = positions.get(location);
-        if (older != null && entry.undo().mergeInto(log.references, older, entry.position())) {
+        if (older != null
+                && !log.sections.isRecorded()
+                && entry.undo().mergeInto(log.references, older, entry.position())) {
             return true;
         }
         positions.put(location, entry.position());

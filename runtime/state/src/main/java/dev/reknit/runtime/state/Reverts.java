@@ -91,9 +91,12 @@ final class Reverts {
 
     static boolean entries(
             ConcurrentMap<Object, Object> map, Map<Object, Object> expected, Map<Object, Object> earlier) {
+        // An equal key object that has replaced the earlier one is removed, and the earlier one is put back.
+        Set<Object> missing = Collections.newSetFromMap(new IdentityHashMap<>());
+        missing.addAll(earlier.keySet());
         boolean isExpected = true;
         for (Map.Entry<Object, Object> each : expected.entrySet()) {
-            Object value = earlier.get(each.getKey());
+            Object value = missing.remove(each.getKey()) ? earlier.get(each.getKey()) : null;
             if (value != each.getValue()) {
                 isExpected &= value == null
                         ? map.remove(each.getKey(), each.getValue())
@@ -101,8 +104,7 @@ final class Reverts {
             }
         }
         for (Map.Entry<Object, Object> each : earlier.entrySet()) {
-            isExpected &=
-                    expected.containsKey(each.getKey()) || map.putIfAbsent(each.getKey(), each.getValue()) == null;
+            isExpected &= !missing.contains(each.getKey()) || map.putIfAbsent(each.getKey(), each.getValue()) == null;
         }
         return isExpected;
     }

@@ -145,6 +145,8 @@ final class Saved<T, S> {
 
     /** Returns the cost of a comparison, in references. */
     int size() {
-        return 1 + Touch.size(contents instanceof MapCodec.Entries entries ? entries.keys() : contents);
+        return contents instanceof Number
+                ? 1
+                : 1 + Touch.size(contents instanceof MapCodec.Entries entries ? entries.keys() : contents);
     }
 }

@@ -48,14 +48,14 @@ final class WatchedObject {
     WatchedObject(List<Saved<?, ?>> copy) {
         object = copy.get(0).object();
         traits = ThreadTraits.of(object.getClass());
-        map = traits.isConcurrent() ? CacheCodec.mapOf(object) : null;
+        map = traits.isConcurrent() && !(object instanceof Number) ? CacheCodec.mapOf(object) : null;
         for (Saved<?, ?> each : slices(copy)) {
             slots.add(new WatchedSlot(each));
         }
     }
 
     private List<Saved<?, ?>> slices(List<Saved<?, ?>> copy) {
-        if (!(object instanceof Tracked)) {
+        if (traits.isJdk() || !(object instanceof Tracked)) {
             return copy;
         }
         List<Saved<?, ?>> slices = new ArrayList<>();

@@ -88,8 +88,8 @@ final class WatchedSlot {
     private boolean exceeds(String method, Object before, Object after) {
         if (before instanceof Number old && after instanceof Number now) {
             long growth = now.longValue() - old.longValue();
-            return (method.contains("ncrement") && (int) growth != 1)
-                    || (method.contains("ecrement") && (int) growth != -1);
+            return ((int) growth != 1 && method.contains("ncrement"))
+                    || ((int) growth != -1 && method.contains("ecrement"));
         }
         boolean adds = ADDING.contains(method);
         if (!Reverts.isFifo(last.object()) || !(adds || REMOVING.contains(method))) {

@@ -42,8 +42,7 @@ final class WriteHistory {
     /** Records the writes from a position on, if another thread needs them. The caller holds the lock. */
     @Nullable
     Release record(UndoLog log, int from) {
-        // The section of another thread has joined under the lock, so this read sees it.
-        if (thread == 0 || thread == Thread.currentThread().getId() || log.mark() == from) {
+        if (!hasOtherThread() || log.mark() == from) {
             return null;
         }
         try {
@@ -52,6 +51,11 @@ final class WriteHistory {
             forget();
             return null;
         }
+    }
+
+    /** The caller holds the lock. The section of another thread has joined under it, so this read sees that. */
+    boolean hasOtherThread() {
+        return thread != 0 && thread != Thread.currentThread().getId();
     }
 
     private synchronized Release append(List<LoggedWrite> made) {

@@ -4,6 +4,10 @@ import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.Undo;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** The base class for the undo entries of tracked collections. */
@@ -25,5 +29,19 @@ abstract class CollectionUndo extends Undo {
     @Override
     protected @Nullable Undo repeatsAs() {
         return keyAt() != 0 ? this : null;
+    }
+
+    /** Equal keys may be different entries of a tree. The references of its entries begin with the tree and the key. */
+    @Override
+    @SuppressWarnings("unchecked") // The keys came from this tree.
+    protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
+        if (keyAt() != 1 || references[older + 1] == references[newer + 1]) {
+            return true;
+        }
+        Comparator<?> order = references[newer] instanceof SortedMap<?, ?> map
+                ? map.comparator()
+                : ((SortedSet<?>) Objects.requireNonNull(references[newer])).comparator();
+        Comparator<?> known = order != null ? order : Comparator.naturalOrder();
+        return ((Comparator<@Nullable Object>) known).compare(references[older + 1], references[newer + 1]) == 0;
     }
 }

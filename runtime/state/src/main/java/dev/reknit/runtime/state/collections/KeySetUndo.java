@@ -35,7 +35,7 @@ final class KeySetUndo extends CollectionUndo {
             log.put(entries);
             log.put(mappedValue);
             log.put(map);
-            log.end(mappedValue == null ? REMOVE_ONLY_VIEW : ADDING_VIEW);
+            log.endChange(mappedValue == null ? REMOVE_ONLY_VIEW : ADDING_VIEW);
         }
     }
 

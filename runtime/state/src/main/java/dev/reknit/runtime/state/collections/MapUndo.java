@@ -99,6 +99,16 @@ abstract class MapUndo extends CollectionUndo {
     @SuppressWarnings("unchecked") // The key and value came from this map.
     private static final class Present extends MapUndo {
         @Override
+        protected @Nullable Undo repeatsAs() {
+            return PRESENT;
+        }
+
+        @Override
+        protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
+            return this == PRESENT || references[older + 3] == REMOVED; // The kind follows value, key and map.
+        }
+
+        @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
             K key = (K) log.takeReference();
             map.restoreEntry(key, (V) log.takeReference());

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -346,7 +347,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             entries.trackReturnedKeys();
             if (keysAsked != log.epoch()) {
                 KeySetUndo.saveEntries(this, null, super.entrySet().toArray(), log);
-                keysAsked = log.epoch();
+                keysAsked = Births.logs(this, log) ? log.epoch() : 0;
             }
         } else {
             handingOutKeys();

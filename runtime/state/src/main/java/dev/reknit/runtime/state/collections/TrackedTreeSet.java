@@ -53,7 +53,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
             if (isPresent(element)) {
                 log(stored(element), PRESENT, log);
             } else {
-                saveAbsent(element, log);
+                log(element, ABSENT, log);
             }
         }
 
