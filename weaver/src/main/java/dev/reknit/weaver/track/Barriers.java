@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * local variable has held it. Only the original instructions, which go to {@code super}, pass through that simulation.
  */
 final class Barriers extends Operands {
+    /** Each adds about 25 bytes, and HotSpot compiles no method of more than 8,000. */
+    private static final int MAX_USES = 120;
+
     private final TrackedNest nest;
     private final Escapes escapes;
     private final TouchRules touchRules;
@@ -51,6 +54,8 @@ final class Barriers extends Operands {
 
     private final Set<Label> catchBlocks = new HashSet<>();
     private boolean beginsCatchBlock;
+    private int uses;
+    private boolean omitsUses;
 
     /**
      * The method that gets barriers.
@@ -102,6 +107,9 @@ final class Barriers extends Operands {
     @Override
     public void visitCode() {
         super.visitCode();
+        if (omitsUses) {
+            emit.uses.unreported();
+        }
         if (body.log() >= 0 && openFields.hasCache()) {
             emit.usingTransients();
         }
@@ -124,6 +132,23 @@ final class Barriers extends Operands {
     /** Returns false in the dry run, so that these barriers alone give no method a second body. */
     private boolean reportsUsesInScope() {
         return body.log() >= 0 && touchRules.reportsUses();
+    }
+
+    /** Counts a place that needs use barriers, and returns whether it gets them. */
+    private boolean hasRoomForUse() {
+        uses++;
+        return !omitsUses;
+    }
+
+    /** Returns whether use barriers could make the method too large to be compiled or loaded. */
+    boolean hasTooManyUses() {
+        return uses > MAX_USES;
+    }
+
+    /** Leaves out the use barriers of calls and assignments, if a dry run has found too many. */
+    Barriers omittingUses(boolean omits) {
+        omitsUses = omits;
+        return this;
     }
 
     // ---- catch blocks
@@ -231,7 +256,8 @@ final class Barriers extends Operands {
         int valueSlots = Type.getType(descriptor).getSize();
         boolean isCopied = touchRules.reportsUses()
                 && isReportable(operand(valueSlots))
-                && openFields.isCopied(owner, name, descriptor);
+                && openFields.isCopied(owner, name, descriptor)
+                && hasRoomForUse();
         if (isCopied) {
             emit.uses.beforeAssignment(name, valueSlots);
         }
@@ -332,7 +358,13 @@ final class Barriers extends Operands {
         // A new untracked object is reported after the call, but only the stack before the call shows that it is new.
         boolean reportsCreation = touchRules.isEnabled() && createsUntracked(owner, name, argumentSlots);
         followsNewCollector = returnsNewCollector(owner, name);
+        if (!body.isConstructor()
+                && touchRules.reportsUses()
+                && (owner.equals("java/lang/ThreadLocal") || owner.startsWith("com/google/common/cache/"))) {
+            emit.usingTransients(); // Like a transient field, these keep their values through a rollback.
+        }
         UseRule use = touchRules.useOf(opcode, owner, name, descriptor);
+        use = use != null && hasRoomForUse() ? use : null;
         if (use != null) {
             emit.uses.before(use, opcode, owner, name, descriptor);
         }

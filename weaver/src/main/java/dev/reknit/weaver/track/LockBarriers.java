@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the monitors and locks that a method takes within a scope, so that a rollback can take them again. A release
- * is reported while the lock is still held. The runtime notices by itself if an exception has released a monitor.
+ * is reported while the lock is still held. Only an exception out of a block is reported just after.
  */
 final class LockBarriers extends MethodVisitor {
     private final Barriers.Body body;
@@ -28,6 +28,8 @@ final class LockBarriers extends MethodVisitor {
     private final Set<Label> releasing = new HashSet<>();
 
     private boolean followsEnter;
+    private boolean hasUnreportedExit;
+    private final Label methodStart = new Label();
 
     LockBarriers(MethodVisitor next, Barriers.Body body) {
         super(OpenedClassReader.ASM_API, next);
@@ -48,6 +50,7 @@ final class LockBarriers extends MethodVisitor {
         if (isSynchronized) {
             super.visitVarInsn(Opcodes.ALOAD, 0);
             barriers.locking(/* hasThis= */ true);
+            super.visitLabel(methodStart);
         }
     }
 
@@ -80,6 +83,11 @@ final class LockBarriers extends MethodVisitor {
         } else if (opcode == Opcodes.MONITOREXIT && isGuardedByRelease()) {
             super.visitInsn(Opcodes.DUP);
             barriers.unlocking();
+        } else if (opcode == Opcodes.MONITOREXIT) {
+            hasUnreportedExit = true;
+        } else if (opcode == Opcodes.ATHROW && hasUnreportedExit) {
+            hasUnreportedExit = false;
+            barriers.unlocked();
         } else if (isSynchronized && opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
             super.visitVarInsn(Opcodes.ALOAD, 0);
             barriers.unlocking();
@@ -127,5 +135,21 @@ final class LockBarriers extends MethodVisitor {
         barriers.locking(!body.isStatic());
         super.visitInsn(Opcodes.DUP2_X1);
         super.visitInsn(Opcodes.POP2);
+    }
+
+    /** Adds the handler that reports the release of a synchronized method's monitor by an exception. It comes last. */
+    @Override
+    public void visitMaxs(int maxStack, int maxLocals) {
+        if (isSynchronized) {
+            Label handler = new Label();
+            super.visitTryCatchBlock(methodStart, handler, handler, null);
+            super.visitLabel(handler);
+            super.visitFrame(
+                    Opcodes.F_NEW, 2, new Object[] {Names.OBJECT, Names.LOG}, 1, new Object[] {"java/lang/Throwable"});
+            super.visitVarInsn(Opcodes.ALOAD, 0);
+            barriers.unlocking();
+            super.visitInsn(Opcodes.ATHROW);
+        }
+        super.visitMaxs(maxStack, maxLocals);
     }
 }

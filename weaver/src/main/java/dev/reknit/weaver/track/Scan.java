@@ -31,8 +31,15 @@ final class Scan extends ClassVisitor {
      * @param checkpointed whether scopes are opened for it
      * @param writesArrays as in {@link BarrierEmitter#writesArrays}
      * @param letsArraysOut as in {@link BarrierEmitter#letsArraysOut}
+     * @param omitsUses as in {@link Barriers#hasTooManyUses}
      */
-    record Found(int line, int locals, boolean checkpointed, boolean writesArrays, boolean letsArraysOut) {}
+    record Found(
+            int line,
+            int locals,
+            boolean checkpointed,
+            boolean writesArrays,
+            boolean letsArraysOut,
+            boolean omitsUses) {}
 
     Scan(
             ClassModel type,
@@ -83,7 +90,13 @@ final class Scan extends ClassVisitor {
                         || (locks.takesLocks() && escapes.touches().reportsUses())) {
                     methods.put(
                             name + descriptor,
-                            new Found(line, maxLocals, opens, emitted.writesArrays(), emitted.letsArraysOut()));
+                            new Found(
+                                    line,
+                                    maxLocals,
+                                    opens,
+                                    emitted.writesArrays(),
+                                    emitted.letsArraysOut(),
+                                    barriers.hasTooManyUses()));
                 }
             }
         };

@@ -206,7 +206,7 @@ public final class TrackingRewriter extends ClassVisitor {
                     Barriers.Body.NO_LOG,
                     found.locals(),
                     /* checkpointed= */ false);
-            code = new Barriers(code, nest, escapes, openFields, body);
+            code = new Barriers(code, nest, escapes, openFields, body).omittingUses(found.omitsUses());
         }
         return saved == null ? code : new ConstructorFields(code, saved, namedFields);
     }
@@ -344,7 +344,10 @@ public final class TrackingRewriter extends ClassVisitor {
             int localsWithLog = found.locals() + 1;
             Barriers.Body body = new Barriers.Body(
                     type.version(), access, name, descriptor, log, localsWithLog, found.checkpointed());
-            return new ScopedBody(new Barriers(new LockBarriers(code, body), nest, escapes, openFields, body), log);
+            return new ScopedBody(
+                    new Barriers(new LockBarriers(code, body), nest, escapes, openFields, body)
+                            .omittingUses(found.omitsUses()),
+                    log);
         }
     }
 }

@@ -50,7 +50,8 @@ final class UseBarriers {
             case CALLING -> calling(opcode == Opcodes.INVOKESTATIC || name.equals("<init>") ? owner : null);
             case WRITING, FILLING -> {
                 code.visitInsn(rule.announcement() == UseRule.Announcement.WRITING ? Opcodes.DUP : Opcodes.ACONST_NULL);
-                writing(arguments.length > 0 && arguments[0].getSort() == Type.OBJECT ? locals[0] : -1, name);
+                loadKey(owner, arguments, locals);
+                writing(name);
             }
         }
         operand(rule.operands().get(0));
@@ -71,13 +72,26 @@ final class UseBarriers {
         code.visitVarInsn(Opcodes.ISTORE, token);
     }
 
-    /** Announces a write to the object on top of the stack, and pops that. {@code key} is a local variable, or negative. */
-    private void writing(int key, String member) {
-        if (key >= 0) {
-            code.visitVarInsn(Opcodes.ALOAD, key);
+    /** Loads the first argument if it is an object, or the only number that an atomic receives; otherwise null. */
+    private void loadKey(String owner, Type[] arguments, int[] locals) {
+        int sort = arguments.length == 0 ? Type.VOID : arguments[0].getSort();
+        if (sort == Type.OBJECT) {
+            code.visitVarInsn(Opcodes.ALOAD, locals[0]);
+        } else if (arguments.length == 1
+                && (sort == Type.INT || sort == Type.LONG)
+                && owner.startsWith("java/util/concurrent/atomic/")) {
+            code.visitVarInsn(arguments[0].getOpcode(Opcodes.ILOAD), locals[0]);
+            if (sort == Type.INT) {
+                code.visitInsn(Opcodes.I2L);
+            }
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, "java/lang/Long", "valueOf", "(J)Ljava/lang/Long;", false);
         } else {
             code.visitInsn(Opcodes.ACONST_NULL);
         }
+    }
+
+    /** Announces a write, and pops its target and key. */
+    private void writing(String member) {
         code.visitLdcInsn(member);
         call("writing", OBJECT + OBJECT + "Ljava/lang/String;", "I");
         code.visitVarInsn(Opcodes.ISTORE, token);
@@ -101,7 +115,8 @@ final class UseBarriers {
     /** Writes the barrier before the assignment of a field that is not logged; {@link #returned} must follow. */
     void beforeAssignment(String field, int valueSlots) {
         BarrierEmitter.copyTargetToTop(code, valueSlots);
-        writing(-1, "=" + field);
+        code.visitInsn(Opcodes.ACONST_NULL);
+        writing("=" + field);
         localsNeeded = Math.max(localsNeeded, token + 1);
     }
 
@@ -114,6 +129,14 @@ final class UseBarriers {
     void returning() {
         code.visitInsn(Opcodes.DUP);
         call("returning", OBJECT, "V");
+    }
+
+    void unlocked() {
+        call("unlocked", "", "V");
+    }
+
+    void unreported() {
+        call("unreported", "", "V");
     }
 
     void caught() {

@@ -75,7 +75,10 @@ record UseRule(Announcement announcement, List<Operand> operands) {
         Announcement announcement;
         if (writes) {
             announcement = Announcement.WRITING;
-        } else if (hasReceiver && touches[0] == Barrier.CALLING) {
+        } else if (hasReceiver
+                && (touches[0] == Barrier.CALLING
+                        || owner.startsWith("java/beans/")
+                        || (owner.equals("java/util/concurrent/FutureTask") && name.equals("run")))) {
             announcement = Announcement.CALLING;
         } else {
             announcement = operands.contains(Operand.PASSED) ? Announcement.FILLING : Announcement.NONE;

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class AliasSearch {
     private static final int MAX_OPERANDS = 64;
 
+    /** The operands of one class that are noted. Searching the data of a loop would slow each successful call down. */
+    private static final int MAX_OF_CLASS = 8;
+
     /** The number of references that the searches of one call follow, the nearest first. */
     private static final int MAX_WORK = 1 << 16;
 
@@ -60,6 +63,7 @@ final class AliasSearch {
     private final List<Object> operands = new ArrayList<>(0);
     private @Nullable Set<Object> reached;
     private int work;
+    private boolean hasSkipped;
 
     AliasSearch(CallUses uses) {
         this.uses = uses;
@@ -71,13 +75,22 @@ final class AliasSearch {
 
     /** Notes an operand, or the class of a static method. */
     void add(Object operand) {
-        if (operand instanceof String || isIncomplete()) {
+        if (operand instanceof String || isExhausted()) {
             return;
         }
-        for (int i = operands.size() - 1; i >= Math.max(0, operands.size() - 8); i--) {
-            if (operands.get(i) == operand) {
+        int ofClass = 0;
+        for (int i = operands.size() - 1; i >= 0; i--) {
+            Object each = operands.get(i);
+            if (each == operand) {
                 return;
             }
+            ofClass += each.getClass() == operand.getClass() ? 1 : 0;
+        }
+        if (ofClass >= MAX_OF_CLASS
+                && !(operand instanceof Class)
+                && !operand.getClass().isHidden()) {
+            hasSkipped = true;
+            return;
         }
         if (operands.size() == MAX_OPERANDS) {
             Set<Object> unused = reached();
@@ -112,7 +125,7 @@ final class AliasSearch {
     /** @param inWindow the objects whose changes by this operand a window has seen */
     private void search(Object operand, Set<WatchedObject> inWindow, Set<Object> seen, Set<Object> found) {
         Deque<Object> pending = new ArrayDeque<>(List.of(operand));
-        for (Object next = pending.poll(); next != null && !isIncomplete(); next = pending.poll()) {
+        for (Object next = pending.poll(); next != null && !isExhausted(); next = pending.poll()) {
             follow(next, target -> {
                 work++;
                 // Reading the static fields of a class that is merely referred to would initialize that class.
@@ -130,8 +143,12 @@ final class AliasSearch {
         }
     }
 
-    /** Returns whether the searches have stopped at their limit. */
+    /** Returns whether an operand or a reference was left out. */
     boolean isIncomplete() {
+        return hasSkipped || isExhausted();
+    }
+
+    private boolean isExhausted() {
         return work > MAX_WORK;
     }
 
@@ -175,6 +192,7 @@ final class AliasSearch {
             reached = null;
             operands.clear();
             work = 0;
+            hasSkipped = false;
         }
     }
 }

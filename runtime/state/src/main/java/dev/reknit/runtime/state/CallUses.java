@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TransferQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -190,10 +191,30 @@ final class CallUses {
         if (callee != null && reportsArguments) {
             isInOpaque = true;
             expose(callee);
+            if (isActive && runsHiddenCode(callee)) {
+                openAll();
+            }
         } else if (isActive && callee != null && find(callee) != null && hasJdkContents(callee)) {
             expose(callee);
         }
         return token;
+    }
+
+    /** Returns whether an object of the JDK calls functions or listeners that no search can read. */
+    private static boolean runsHiddenCode(Object callee) {
+        Class<?> type = callee.getClass();
+        return TypeRules.isJdk(type)
+                && (Closures.isComposed(callee)
+                        || callee instanceof FutureTask
+                        || type.getPackageName().equals("java.beans"));
+    }
+
+    private void openAll() {
+        for (WatchedObject each : List.copyOf(watched.values())) {
+            if (each.isRoot) {
+                openGroup(each);
+            }
+        }
     }
 
     /** A woven class may inherit methods of the JDK, which have no barriers. */
@@ -384,6 +405,7 @@ final class CallUses {
         if (isExhausted) {
             slots.get(0).compareOutline();
         }
+        slots.get(0).operand = key instanceof Long number ? number : null;
         windows.add(new Window(slots, member, null, null));
     }
 

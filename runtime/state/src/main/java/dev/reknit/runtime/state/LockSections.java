@@ -64,16 +64,22 @@ final class LockSections {
     // ---- the application's locks
 
     void locking(Object lock, Object owner) {
-        // An exception, or a failed tryLock, has left the lock without a barrier.
-        while (!held.isEmpty() && !RollbackLocks.isHeld(held.get(held.size() - 2))) {
-            unlockLast();
-        }
+        unlockReleased();
         if (held.size() / 2 == heldFrom.length) {
             heldFrom = Arrays.copyOf(heldFrom, held.size());
         }
-        heldFrom[held.size() / 2] = log.mark();
+        // The section of the outer acquisition covers a reentrant one.
+        boolean isReentrant = !held.isEmpty() && held.get(held.size() - 2) == lock;
+        heldFrom[held.size() / 2] = isReentrant ? Integer.MAX_VALUE : log.mark();
         held.add(lock);
         held.add(lock instanceof Tracked || !(owner instanceof Tracked) ? lock : owner);
+    }
+
+    /** Ends the sections of the locks that an exception has released, or that {@code tryLock} has not acquired. */
+    void unlockReleased() {
+        while (!held.isEmpty() && !RollbackLocks.isHeld(held.get(held.size() - 2))) {
+            unlockLast();
+        }
     }
 
     void unlocking(Object lock) {

@@ -35,7 +35,7 @@ public final class UseLog {
      * {@link #returned}.
      *
      * @param target null if the method may write only to its arguments
-     * @param key the method's first argument, or null if that is no object
+     * @param key the method's first argument, if that is an object or the operand of an atomic; otherwise null
      * @param member the name of the method, or "=" and the name of a field that is assigned
      */
     public static int writing(@Nullable Object target, @Nullable Object key, String member, @Nullable UndoLog log) {
@@ -102,6 +102,20 @@ public final class UseLog {
     public static void unlocking(@Nullable Object lock, @Nullable UndoLog log) {
         if (log != null && lock != null) {
             log.sections.unlocking(lock);
+        }
+    }
+
+    /** Called before a handler that has released a monitor throws its exception again. */
+    public static void unlocked(@Nullable UndoLog log) {
+        if (log != null) {
+            log.sections.unlockReleased();
+        }
+    }
+
+    /** Called by a method that is too large for these barriers. Every object that the call reads counts as written. */
+    public static void unreported(@Nullable UndoLog log) {
+        if (log != null) {
+            log.uses.goBlind();
         }
     }
 

@@ -31,6 +31,10 @@ final class WatchedSlot {
     int openWindows;
     int assignments;
 
+    /** The number that the method in the newest window has received; otherwise null. */
+    @Nullable
+    Long operand;
+
     /** The size and head of a collection, which are compared in place of {@link #last}; null while that is current. */
     private @Nullable List<Integer> outline;
 
@@ -88,6 +92,10 @@ final class WatchedSlot {
     private boolean exceeds(String method, Object before, Object after) {
         if (before instanceof Number old && after instanceof Number now) {
             long growth = now.longValue() - old.longValue();
+            if (operand != null && !method.isEmpty()) {
+                boolean adds = method.startsWith("add") || method.equals("getAndAdd");
+                return adds ? (int) growth != operand.intValue() : now.longValue() != operand;
+            }
             return ((int) growth != 1 && method.contains("ncrement"))
                     || ((int) growth != -1 && method.contains("ecrement"));
         }

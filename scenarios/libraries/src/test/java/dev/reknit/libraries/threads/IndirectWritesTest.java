@@ -1,0 +1,34 @@
+package dev.reknit.libraries.threads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.libraries.threads.Application.Setup;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes and locks that no single barrier shows, and a method that has no room for use barriers. */
+@Tag("integration")
+class IndirectWritesTest {
+    @Test
+    void failedCall_isUndoneOrReported(@TempDir Path folder) throws Exception {
+        Application application = new Application(folder, "hidden");
+        application.add(
+                "com.acme",
+                "Large",
+                "@Checkpointed class Large { private final Map<String, Integer> all = new HashMap<>();"
+                        + " @Journaled int fill() { " + "all.put(\"a\", 1);".repeat(1_500) + " return all.size(); } }");
+        application.build();
+
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Hidden", "run"))
+                .containsExactly(
+                        "thread-local: 0 [1, 2, 3][1, 2]0[]{}",
+                        "range: 0 [1, 2, 3][1, 2]0[]{}",
+                        "iterable: 0 [1, 2, 3][1, 2]0[]{}",
+                        "composed: 0 [1, 2, 3][1, 2]0[]{}",
+                        "timed: 1 [1, 2, 3][1, 2]0[]{tea=2}",
+                        "thrown: 1 [1, 2, 3][1, 2]0[]{tea=2}",
+                        "large: 1");
+    }
+}

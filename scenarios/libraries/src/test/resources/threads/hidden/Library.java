@@ -1,0 +1,12 @@
+package org.library;
+
+import java.util.*;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+public class Library {
+    public static Consumer<Integer> composed(AtomicInteger count) {
+        Consumer<Integer> adding = count::addAndGet;
+        return adding.andThen(each -> {});
+    }
+}
