@@ -62,7 +62,7 @@ public @interface RateLimit {
      * order of arrival. A call that cannot get a permit within this time, or before its caller's deadline, is rejected
      * without waiting. A method that returns a stage waits without blocking a thread. If a waiting thread is
      * interrupted, the call is rejected and the interrupt flag stays set. A {@link Retry#callTimeout()} also limits
-     * the wait.
+     * the wait, unless the method is asynchronous and has no {@link Timeout}.
      */
     @InUnit("maxWaitUnit")
     long maxWait() default 0;

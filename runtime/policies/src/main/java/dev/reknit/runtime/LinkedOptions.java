@@ -34,11 +34,12 @@ final class LinkedOptions {
         }
         if (policy.equals("Retry")) {
             linked.put(RetryLinks.CALLEE_HASH, new CalleeHash(effective));
-        } else if (policy.equals("Timeout") && retry.callTimeout() > 0) {
+        } else if ((policy.equals("Timeout") || policy.equals("RateLimit")) && retry.callTimeout() > 0) {
             linked.put(RetryLinks.CALL_NANOS, Nanos.of(retry.callTimeout(), retry.callTimeoutUnit()));
             linked.put(RetryLinks.CALL_NANOS_LEFT, (ToLongFunction<Run>)
                     run -> run.layers().callNanosLeft());
-        } else if (policy.equals("RateLimit") && retry.callTimeout() > 0) {
+        }
+        if (policy.equals("RateLimit") && retry.callTimeout() > 0) {
             boolean retriesRejection = (retry.maxRetries() != 0 || retry.awaitRecovery())
                     && lists.matches(new RateLimitException("", Duration.ZERO));
             linked.put(
@@ -48,18 +49,16 @@ final class LinkedOptions {
     }
 
     /**
-     * Returns how long a call with a {@code callTimeout} may wait for a permit. In an overload, every call waits that
+     * Returns how long a call with a {@code callTimeout} may wait for a permit in an overload. Every call waits that
      * long, so time is reserved for the attempt: its timeout, but at most half of what is left. A call that the reserve
      * rejects can still get the permit by its retry. Without such a retry, the reserve would fail calls that succeed.
      */
     private static long permitWaitNanos(Run run, boolean retriesRejection) {
-        if (!run.layers().isWithinRetry()) {
+        if (!run.layers().isWithinRetry() || !(run.plan().annotation("Timeout") instanceof Timeout timeout)) {
             return Long.MAX_VALUE;
         }
         long left = run.layers().callNanosLeft();
-        if (retriesRejection
-                && run.plan().awaitsPermits()
-                && run.plan().annotation("Timeout") instanceof Timeout timeout) {
+        if (retriesRejection && run.plan().awaitsPermits()) {
             long attemptNanos = timeout.value() == 0 ? left : Nanos.of(timeout.value(), timeout.unit());
             return left - Math.min(attemptNanos, left / 2);
         }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.OnOutage;
+import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.RateLimitStore;
 import dev.reknit.runtime.RateLimitStores;
@@ -28,6 +29,12 @@ final class RateLimitLayer implements Layer {
     /** Completed when the attempt stops waiting, which cancels its request. */
     private CompletableFuture<Boolean> abandonSignal = new CompletableFuture<>();
 
+    private long requestedAt;
+    private long nanosBeforeReserve;
+
+    /** Whether the current attempt got its permit within the {@link AttemptReserve}. */
+    private boolean isLate;
+
     RateLimitLayer(RateLimitPolicy policy, Run run) {
         this.policy = policy;
         this.run = run;
@@ -35,12 +42,18 @@ final class RateLimitLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() throws ExecutionException {
-        long waitLimit = policy.waitLimitNanos(run);
+        long waitLimit = policy.waitLimitNanos();
+        AttemptReserve reserve = policy.attemptReserve;
+        if (reserve != null) {
+            requestedAt = now();
+            nanosBeforeReserve = reserve.nanosBefore(run);
+            waitLimit = Math.min(waitLimit, reserve.waitLimitNanos(run, requestedAt));
+        }
         if (run.method().asynchronous()) {
             return staged(waitLimit);
         }
         try {
-            policy.admitOrReject(await(
+            admitOrReject(await(
                     policy.isShared()
                             ? toRequest(policy.reserve(run, waitLimit).get(), waitLimit)
                             : policy.request(run, waitLimit)));
@@ -53,6 +66,21 @@ final class RateLimitLayer implements Layer {
                     policy.state().settings().permitNanos(),
                     "");
         }
+    }
+
+    private void admitOrReject(long outcome) {
+        AttemptReserve reserve = policy.attemptReserve;
+        if (reserve != null) {
+            isLate = outcome == Limit.TAKEN && now() - requestedAt > nanosBeforeReserve;
+            if (outcome != Limit.TAKEN) {
+                reserve.noteRejection(now());
+            }
+        }
+        policy.admitOrReject(outcome);
+    }
+
+    private long now() {
+        return run.environment().clock().nanoTime();
     }
 
     /** Requests a permit without blocking. Returns the stage to wait for; null if the permit was granted at once. */
@@ -69,14 +97,14 @@ final class RateLimitLayer implements Layer {
         if (!request.isDone()) {
             return whenAdmitted(request, signal);
         }
-        policy.admitOrReject(request.join());
+        admitOrReject(request.join());
         return null;
     }
 
     /** Returns a stage that completes with the permit, or fails with the rejection. The signal cancels the request. */
     private CompletableFuture<Void> whenAdmitted(CompletableFuture<Long> request, CompletableFuture<Boolean> signal) {
         var unused = signal.thenRun(() -> request.cancel(false));
-        return request.thenAccept(policy::admitOrReject);
+        return request.thenAccept(this::admitOrReject);
     }
 
     /**
@@ -133,6 +161,9 @@ final class RateLimitLayer implements Layer {
 
     @Override
     public long after() {
+        if (isLate && policy.attemptReserve != null && run.failure() instanceof TimeoutException) {
+            policy.attemptReserve.enforce(now());
+        }
         policy.ended(run);
         return PASS;
     }

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,16 +64,17 @@ final class RateLimitPolicy implements Policy {
     private final RateLimitMeters meters;
     private final LatestRejection latestRejection;
 
-    /** Returns the longest wait that a call's {@code callTimeout} allows; null if there is none. */
-    private final @Nullable ToLongFunction<Run> callWaitNanos;
+    /** Null unless calls may wait, and have a {@code callTimeout}. */
+    final @Nullable AttemptReserve attemptReserve;
 
-    @SuppressWarnings("unchecked") // The names of the options determine their types.
     RateLimitPolicy(RateLimit limit, PlanContext context, Map<String, Object> options) {
         this.limit = limit;
         settings = RateLimitSettings.of(limit);
         scope = new CallScope(name(), limit.scope(), limit.name(), context);
         maxWaitNanos = Math.min(RateLimitNumbers.LONGEST_NANOS, Nanos.of(limit.maxWait(), limit.maxWaitUnit()));
-        callWaitNanos = (ToLongFunction<Run>) options.get(RetryLinks.PERMIT_WAIT_NANOS);
+        attemptReserve = maxWaitNanos > 0 && options.containsKey(RetryLinks.PERMIT_WAIT_NANOS)
+                ? new AttemptReserve(options)
+                : null;
         maxKeys = limit.maxKeys();
         shared = limit.shared();
         weight = Weight.of(limit, context.method());
@@ -150,9 +150,8 @@ final class RateLimitPolicy implements Policy {
     }
 
     /** Returns how long the current call may wait. */
-    long waitLimitNanos(Run run) {
-        long nanos = maxWaitNanos == 0 ? 0 : Math.min(maxWaitNanos, Deadline.remainingNanos(environment));
-        return nanos == 0 || callWaitNanos == null ? nanos : Math.min(nanos, callWaitNanos.applyAsLong(run));
+    long waitLimitNanos() {
+        return maxWaitNanos == 0 ? 0 : Math.min(maxWaitNanos, Deadline.remainingNanos(environment));
     }
 
     /** Requests a local permit; see {@link PermitQueue#add}. */

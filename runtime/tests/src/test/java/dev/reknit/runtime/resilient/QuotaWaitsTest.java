@@ -62,13 +62,39 @@ class QuotaWaitsTest {
         assertThat(calls.stream()
                         .filter(each -> each.isDone() && !each.isCompletedExceptionally())
                         .count())
-                .isGreaterThan(1_200);
+                .isGreaterThan(1_150);
+        assertPeakIsAnswered(150); // The overload has no lasting effect.
     }
 
     @Test
-    void blockingCallBehindABacklog_isNotSentWithoutTime() {
+    void peakWithinTheCallTimeout_isAnsweredInFull() {
+        assertPeakIsAnswered(150);
+    }
+
+    @Test
+    void stagesWithoutATimeout_waitForMaxWait() {
+        Reknit.configuration().set("Timeout/enabled", "false");
+        assertPeakIsAnswered(300);
+    }
+
+    private void assertPeakIsAnswered(int size) {
+        List<CompletableFuture<String>> calls = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            calls.add(getLater());
+            time.advance(ofMillis(80));
+        }
+        time.advance(ofSeconds(40));
+        assertThat(calls).allSatisfy(each -> assertThat(each).isCompletedWithValue("answer"));
+    }
+
+    @Test
+    void blockingCallBehindABacklog_isSentWithoutTimeOnlyOnce() {
         var first = getLater();
         time.advance(ofMillis(100));
+        for (int i = 0; i < 39; i++) {
+            var unused = takePermit();
+        }
+        assertThatThrownBy(this::get).isInstanceOf(TimeoutException.class);
         for (int i = 0; i < 100; i++) {
             int delay = i < 39 ? 0 : 50 * (i - 38);
             var unused = time.schedule(ofMillis(delay).toNanos(), this::takePermit);
