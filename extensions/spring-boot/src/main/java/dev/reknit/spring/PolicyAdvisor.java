@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -29,7 +28,6 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -74,13 +72,16 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
     /** Transient for the same reason. */
     private final transient BeanProxies proxies;
 
+    private final transient AdvisorBeans advisors;
+
     PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
         this.beans = beans;
         this.transactions = transactions;
+        advisors = new AdvisorBeans(beans);
         proxies = new BeanProxies(beans);
         ContainerProxies.OPEN.add(proxies);
         calls = ClassUtils.isPresent(TRANSACTION, PolicyAdvisor.class.getClassLoader())
-                ? new TransactionalCalls(this::advisorBeans, transactions == Transactions.PER_ATTEMPT)
+                ? new TransactionalCalls(advisors::stream, transactions == Transactions.PER_ATTEMPT)
                 : null;
         if (calls != null) {
             calls.open();
@@ -150,6 +151,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
                     && beans.getMergedBeanDefinition(name).isSingleton();
             calls.add(BeanProxies.target(bean), singleton, initialized);
         }
+        advisors.created(bean);
     }
 
     /** Returns whether a call on {@code this} would have no transaction if its attempts ran on other threads. */
@@ -206,12 +208,6 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
         return transactions == Transactions.PER_ATTEMPT && AdviceChain.is(other, TRANSACTION);
     }
 
-    private Stream<Advisor> advisorBeans() {
-        return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Advisor.class, false, false))
-                .filter(each -> !beans.containsLocalBean(each) || beans.containsSingleton(each))
-                .map(each -> beans.getBean(each, Advisor.class));
-    }
-
     /** The woven methods that have transactional or asynchronous advice. */
     private final class Guarded extends StaticMethodMatcherPointcut {
         /** The advisors of one proxy; null for the advisor beans. */
@@ -236,7 +232,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
                             && pointcut.getMethodMatcher().matches(called, target))) {
                 return false;
             }
-            List<Advice> others = (ofProxy == null ? advisorBeans() : ofProxy.stream())
+            List<Advice> others = (ofProxy == null ? advisors.stream() : ofProxy.stream())
                     .filter(each -> each instanceof PointcutAdvisor advisor
                             && !(advisor.getPointcut() instanceof Guarded)
                             && advisor.getPointcut().getClassFilter().matches(target)

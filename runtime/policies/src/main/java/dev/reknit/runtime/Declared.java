@@ -58,6 +58,9 @@ public final class Declared {
 
     private static final List<String> STATE_POLICIES = List.of("Checkpointed", "Journaled", "Atomic");
 
+    /** Null until a method turns out not to be woven, so that the first call of a woven one loads no further class. */
+    private static volatile @Nullable WovenNames wovenNames;
+
     private final Method method;
 
     /** The type where the search begins: the method's declaring type, or an interface that inherits the method. */
@@ -101,11 +104,30 @@ public final class Declared {
     }
 
     private static @Nullable Method wovenBody(Method method) {
+        WovenNames known = wovenNames;
+        if (known != null && !known.get(method.getDeclaringClass()).contains(method.getName())) {
+            return null;
+        }
         try {
             return method.getDeclaringClass()
                     .getDeclaredMethod(GuardedMethod.BODY_PREFIX + method.getName(), method.getParameterTypes());
         } catch (NoSuchMethodException notWoven) {
+            wovenNames = known != null ? known : new WovenNames();
             return null;
+        }
+    }
+
+    /** The names of the woven methods of each class. They spare a container an exception for every other method. */
+    private static final class WovenNames extends ClassValue<Set<String>> {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            Set<String> names = new HashSet<>();
+            for (Method each : type.getDeclaredMethods()) {
+                if (each.getName().startsWith(GuardedMethod.BODY_PREFIX)) {
+                    names.add(each.getName().substring(GuardedMethod.BODY_PREFIX.length()));
+                }
+            }
+            return Set.copyOf(names);
         }
     }
 
