@@ -7,8 +7,13 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.client.ClientHttpRequest;
@@ -21,6 +26,42 @@ import org.springframework.util.ReflectionUtils;
 final class ClientInternals {
     /** Apache's classic client has this socket timeout unless the application sets one. */
     private static final long APACHE_DEFAULT_NANOS = TimeUnit.MINUTES.toNanos(3);
+
+    private static final String SPRING = "org.springframework.http.client.";
+    private static final String APACHE = "org.apache.hc.client5.http.impl.";
+
+    /** The fields that all supported versions of a class have. Each is removed when its absence has been logged. */
+    private static final Map<String, Set<String>> EXPECTED = Stream.of(
+                    "org.springframework.web.client.DefaultRestClientBuilder requestFactory interceptors",
+                    "org.springframework.web.reactive.function.client.DefaultWebClientBuilder connector",
+                    SPRING + "JdkClientHttpRequestFactory readTimeout",
+                    SPRING + "SimpleClientHttpRequestFactory readTimeout",
+                    SPRING + "ReactorClientHttpRequestFactory httpClient readTimeout",
+                    SPRING + "HttpComponentsClientHttpRequestFactory httpClient readTimeout",
+                    SPRING + "HttpComponentsClientHttpRequest httpRequest",
+                    SPRING + "SimpleClientHttpRequest connection",
+                    SPRING + "BufferingClientHttpRequestWrapper request",
+                    SPRING + "BufferingClientHttpResponseWrapper response",
+                    SPRING + "SubscriberInputStream available position",
+                    SPRING + "reactive.JdkClientHttpConnector readTimeout",
+                    SPRING + "reactive.ReactorClientHttpConnector httpClient",
+                    SPRING + "reactive.HttpComponentsClientHttpConnector client",
+                    APACHE + "classic.HttpClientBuilder retryStrategy",
+                    APACHE + "classic.InternalHttpClient execChain connManager defaultConfig",
+                    APACHE + "classic.ExecChainElement handler next",
+                    APACHE + "async.HttpAsyncClientBuilder retryStrategy",
+                    APACHE + "async.InternalHttpAsyncClient execChain manager defaultConfig",
+                    APACHE + "async.AsyncExecChainElement handler next",
+                    APACHE + "io.PoolingHttpClientConnectionManager socketConfigResolver connectionConfigResolver",
+                    APACHE + "nio.PoolingAsyncClientConnectionManager connectionConfigResolver",
+                    "org.apache.hc.client5.http.config.RequestConfig responseTimeout",
+                    "org.apache.hc.client5.http.config.ConnectionConfig socketTimeout",
+                    "org.apache.hc.core5.http.io.SocketConfig soTimeout",
+                    "reactor.netty.http.client.HttpClientConnect config",
+                    "reactor.netty.http.client.HttpClientConfig responseTimeout")
+            .map(each -> List.of(each.split(" ", -1)))
+            .collect(Collectors.toMap(
+                    each -> each.get(0), each -> new CopyOnWriteArraySet<>(each.subList(1, each.size()))));
 
     private ClientInternals() {}
 
@@ -120,6 +161,14 @@ final class ClientInternals {
 
     static @Nullable Object read(@Nullable Object owner, String name) {
         Field field = owner == null ? null : ReflectionUtils.findField(owner.getClass(), name);
+        if (owner != null && field == null) {
+            Set<String> expected = EXPECTED.get(owner.getClass().getName());
+            if (expected != null && expected.remove(name)) {
+                Environment.current()
+                        .publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(
+                                owner.getClass().getName(), name));
+            }
+        }
         return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, owner) : null;
     }
 

@@ -2,13 +2,20 @@ package dev.reknit.spring;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import dev.reknit.TimeoutException;
+import dev.reknit.Verdict;
+import dev.reknit.runtime.Classification;
 import dev.reknit.spring.ServerGuard.Payload;
 import feign.Capability;
 import feign.Client;
 import feign.Request;
 import feign.Request.Options;
 import feign.Response;
+import feign.RetryableException;
+import feign.Retryer;
 import java.io.IOException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Guards a client of OpenFeign. Its clients ignore interrupts, so their own timeouts end a hang. */
 record GuardedFeignClient(Client client) implements Client {
@@ -27,6 +34,43 @@ record GuardedFeignClient(Client client) implements Client {
         @Override
         public Client enrich(Client client) {
             return new GuardedFeignClient(client);
+        }
+
+        @Override
+        public Retryer enrich(Retryer retryer) {
+            return new CheckedRetryer(retryer);
+        }
+    }
+
+    /** Keeps the application's retryer from repeating a write that has failed only because of the guard's timeout. */
+    private static final class CheckedRetryer implements Retryer {
+        private final Retryer retryer;
+
+        CheckedRetryer(Retryer retryer) {
+            this.retryer = retryer;
+        }
+
+        @Override
+        public void continueOrPropagate(RetryableException failure) {
+            Throwable cause = failure.getCause();
+            if (cause != null && Stream.of(cause.getSuppressed()).anyMatch(WriteAbandoned.class::isInstance)) {
+                throw failure;
+            }
+            retryer.continueOrPropagate(failure);
+        }
+
+        @Override
+        public Retryer clone() {
+            return new CheckedRetryer(retryer.clone());
+        }
+    }
+
+    /** Marks such a failure as a suppressed exception, which leaves its type as it is. */
+    private static final class WriteAbandoned extends Exception {
+        private static final long serialVersionUID = 1;
+
+        WriteAbandoned() {
+            super("not retried, because the server may still execute the request", null, false, false);
         }
     }
 
@@ -49,8 +93,26 @@ record GuardedFeignClient(Client client) implements Client {
                         within(read, limit),
                         MILLISECONDS,
                         options.isFollowRedirects());
-        return call.make(
-                attempt -> client.execute(request, limited), cause -> new IOException(cause.getMessage(), cause));
+        try {
+            return call.make(
+                    attempt -> {
+                        Response response = client.execute(request, limited);
+                        attempt.observed(response);
+                        return response;
+                    },
+                    cause -> new IOException(cause.getMessage(), cause));
+        } catch (IOException failure) {
+            boolean byGuard = limited.readTimeoutMillis() != options.readTimeoutMillis()
+                    || failure.getCause() instanceof TimeoutException;
+            if (byGuard && call.hasTimedOut(failure) && call.isUndeclaredWrite() && !isUnsent(call.thrown())) {
+                failure.addSuppressed(new WriteAbandoned());
+            }
+            throw failure;
+        }
+    }
+
+    private static boolean isUnsent(@Nullable Throwable failure) {
+        return Classification.DEFAULT.verdict(null, null, failure).repeat() == Verdict.Repeat.ALWAYS;
     }
 
     private static int within(int millis, int limit) {

@@ -29,6 +29,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
     private final GuardedRequestFactory factory;
     private final URI uri;
     private final HttpMethod method;
+    private @Nullable ClientHttpRequest wrapper;
     private @Nullable Body body;
     private @Nullable FastByteArrayOutputStream written;
 
@@ -36,6 +37,13 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         this.factory = factory;
         this.uri = uri;
         this.method = method;
+    }
+
+    /** Lets a guarded request see what a buffering one around it declares, which does not pass on its attributes. */
+    static void link(ClientHttpRequest outer) {
+        if (ClientInternals.read(outer, "request") instanceof GuardedRequest inner) {
+            inner.wrapper = outer;
+        }
     }
 
     @Override
@@ -64,6 +72,9 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
 
     @Override
     protected ClientHttpResponse executeInternal(HttpHeaders headers) throws IOException {
+        if (wrapper != null) {
+            getAttributes().computeIfAbsent(ReknitHttp.IDEMPOTENT, wrapper.getAttributes()::get);
+        }
         Object enclosing = getAttributes().get(HttpCall.ATTEMPT);
         if (enclosing instanceof HttpCall.Attempt attempt) {
             return send(attempt);
@@ -108,7 +119,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
             next = ClientInternals.read(each, "request");
         }
         Runnable abort = ClientInternals.abort(request, call.guard);
-        long left = Deadline.remainingNanos(Environment.current());
+        long left = call.guard.isUnlimited() ? Watch.NEVER : Deadline.remainingNanos(Environment.current());
         boolean upload = call.guard.isUpload();
         long nanos = upload ? call.guard.streamNanos() : left == Watch.NEVER ? 0 : left + GRACE_NANOS;
         IdleWatch watch = new IdleWatch(call, nanos, abort != null ? abort : () -> {});

@@ -33,7 +33,7 @@ final class GuardedRequestFactory extends AbstractClientHttpRequestFactoryWrappe
     private static final String OF_MOCK_SERVER =
             "org.springframework.test.web.client.MockRestServiceServer$MockClientHttpRequestFactory";
 
-    private final long clientNanos;
+    final long clientNanos;
     private final boolean mocked;
 
     private GuardedRequestFactory(ClientHttpRequestFactory factory) {
@@ -59,7 +59,8 @@ final class GuardedRequestFactory extends AbstractClientHttpRequestFactoryWrappe
         if (ClientInternals.read(builder, "interceptors") != null) {
             builder.requestInterceptors(guarded::precede);
         }
-        return builder.requestFactory(guarded);
+        ClientReport.built("RestClient", () -> guarded.clientNanos);
+        return builder.requestFactory(guarded).requestInitializer(GuardedRequest::link);
     }
 
     /** Makes this object the first of the interceptors. */

@@ -1,5 +1,7 @@
 package dev.reknit.spring;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Set;
 import org.springframework.http.client.ClientHttpRequest;
@@ -22,6 +24,10 @@ final class GuardedTemplate implements ClientHttpRequestInitializer {
 
     private final RestTemplate template;
 
+    /** A view of the interceptors when the guard was last the first of them, which a change of their number ends. */
+    @GuardedBy("this")
+    private List<ClientHttpRequestInterceptor> view = List.of();
+
     private GuardedTemplate(RestTemplate template) {
         this.template = template;
     }
@@ -31,6 +37,11 @@ final class GuardedTemplate implements ClientHttpRequestInitializer {
         template.setRequestFactory(GuardedRequestFactory.of(factory(template)));
         if (!wasGuarded(template)) {
             template.getClientHttpRequestInitializers().add(new GuardedTemplate(template));
+            ClientReport.built(
+                    "RestTemplate",
+                    () -> factory(template) instanceof GuardedRequestFactory guarded
+                            ? guarded.clientNanos
+                            : Long.MAX_VALUE);
         }
     }
 
@@ -51,12 +62,31 @@ final class GuardedTemplate implements ClientHttpRequestInitializer {
     /** Every request takes this lock before it reads the interceptors, so none sees them change. */
     @Override
     public synchronized void initialize(ClientHttpRequest request) {
+        GuardedRequest.link(request);
         List<ClientHttpRequestInterceptor> interceptors = template.getInterceptors();
         if (!(factory(template) instanceof GuardedRequestFactory guarded)
                 || OF_TESTS.contains(template.getUriTemplateHandler().getClass().getName())) {
             request.getAttributes().put(HttpCall.ATTEMPT, false);
-        } else if (!interceptors.isEmpty() && !guarded.equals(interceptors.get(0))) {
-            guarded.precede(interceptors);
+        } else if (!interceptors.isEmpty()) {
+            if (hasOverwrittenGuard()) {
+                // The application does not know of the guard, and means the first of its own interceptors.
+                interceptors.set(1, interceptors.set(0, guarded));
+            } else if (!guarded.equals(interceptors.get(0))) {
+                guarded.precede(interceptors);
+            }
+            view = interceptors.subList(0, interceptors.size());
+        }
+    }
+
+    /** Returns whether the application has called {@code set(0, ...)}, rather than added or removed interceptors. */
+    @GuardedBy("this")
+    private boolean hasOverwrittenGuard() {
+        try {
+            return view.size() > 1
+                    && !(view.get(0) instanceof GuardedRequestFactory)
+                    && view.stream().noneMatch(GuardedRequestFactory.class::isInstance);
+        } catch (ConcurrentModificationException restructured) {
+            return false;
         }
     }
 }

@@ -2,10 +2,17 @@ package dev.reknit.spring;
 
 import dev.reknit.FaultToleranceException;
 import dev.reknit.TimeoutException;
+import dev.reknit.Verdict;
 import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.classify.HttpFailures;
+import dev.reknit.runtime.client.HttpMessages;
+import dev.reknit.runtime.internal.IntegratedCall;
 import dev.reknit.runtime.time.Nanos;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +33,65 @@ final class HttpCall {
     /** Finds the query or user information of a URL, which may be relative. */
     private static final Pattern PRIVATE_URL = Pattern.compile("\\?\\S|://\\S*@");
 
+    private static final int GATEWAY_TIMEOUT = 504;
+    private static final Set<String> WRITES = Set.of("POST", "PUT", "PATCH", "DELETE");
+
+    /** The exceptions with which clients end a wait. Spring cancels a request of the JDK's client. */
+    private static final List<String> TIMEOUTS = List.of(
+            TimeoutException.class.getName(),
+            "java.io.InterruptedIOException",
+            "java.net.http.HttpTimeoutException",
+            "java.util.concurrent.CancellationException",
+            "java.util.concurrent.TimeoutException",
+            "io.netty.handler.timeout.TimeoutException");
+
+    /** The timeouts that precede a request, other than those of connecting. */
+    private static final List<String> POOL_TIMEOUTS = List.of(
+            "org.apache.hc.core5.http.ConnectionRequestTimeoutException",
+            "org.apache.hc.core5.util.DeadlineTimeoutException",
+            "reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException");
+
     final ServerGuard guard;
     final String method;
     final String server;
+    private final RetryThrottle throttle;
     private volatile Attempt latest = new Attempt();
 
-    HttpCall(ServerGuard guard, String method, String server) {
+    HttpCall(ServerGuard guard, String method, String server, RetryThrottle throttle) {
+        this.throttle = throttle;
         this.guard = guard;
         this.method = method;
         this.server = server;
+    }
+
+    /** The body of the guard, which makes the attempts and may deny a retry. */
+    abstract static class Attempts<T> implements Guard.Body<T, IOException>, IntegratedCall {
+        final HttpCall call;
+
+        Attempts(HttpCall call) {
+            this.call = call;
+        }
+
+        @Override
+        public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
+            boolean timedOut = call.hasTimedOut(failure);
+            boolean unsent = verdict.repeat() == Verdict.Repeat.ALWAYS || isCausedBy(failure, POOL_TIMEOUTS);
+            if (timedOut && !unsent && call.isUndeclaredWrite()) {
+                return reword("the server may still execute the request, even after a later one;"
+                        + " declare @Idempotent if that is safe");
+            }
+            return call.guard.isThrottled() && !call.throttle.tryRetry(call.server, timedOut)
+                    ? "retries are paused until the server answers more requests"
+                    : null;
+        }
+
+        @Override
+        public String reword(String advice) {
+            return advice.replace("Timeout.value", call.key("timeout.value"))
+                    .replace("Retry.callTimeout", call.key("retry.call-timeout"))
+                    .replace("Classify.connectsOnce", call.key("classify.connects-once"))
+                    .replace("declare @Idempotent", "set ReknitHttp.IDEMPOTENT or " + call.key("idempotent.value"));
+        }
     }
 
     /** Makes one attempt of a blocking call. */
@@ -53,7 +110,12 @@ final class HttpCall {
             Sender<R> sender, Function<FaultToleranceException, X> wrapper) throws IOException, X {
         Object result = NO_RESPONSE;
         try {
-            result = guard.guard().call(server, () -> attempt(sender));
+            result = guard.guard().call(server, new Attempts<Object>(this) {
+                @Override
+                public Object make() throws IOException {
+                    return attempt(sender);
+                }
+            });
         } catch (IOException | RuntimeException failure) {
             if (!isReported(failure)) {
                 if (failure instanceof FaultToleranceException ofPolicy) {
@@ -119,8 +181,31 @@ final class HttpCall {
 
     TimeoutException silent(long nanos) {
         return new TimeoutException(
-                server + " was silent for " + Nanos.text(nanos) + "; raise reknit.http.timeout.value if that is normal",
+                server + " was silent for " + Nanos.text(nanos) + "; raise " + key("timeout.value")
+                        + " if that is normal",
                 Duration.ofNanos(nanos));
+    }
+
+    private String key(String attribute) {
+        return "reknit.http.servers[" + server + "]." + attribute;
+    }
+
+    /** Returns whether the request changes the server, and the user has not declared that it may be repeated. */
+    boolean isUndeclaredWrite() {
+        return !guard.isDeclaredIdempotent() && WRITES.contains(method);
+    }
+
+    /** Returns whether the guard, the client or a gateway has stopped waiting for the latest attempt. */
+    boolean hasTimedOut(@Nullable Throwable failure) {
+        return isCausedBy(failure, TIMEOUTS)
+                || isCausedBy(latest.thrown, TIMEOUTS)
+                || HttpMessages.status(latest.response) == GATEWAY_TIMEOUT;
+    }
+
+    private static boolean isCausedBy(@Nullable Throwable failure, List<String> types) {
+        return failure != null
+                && FailureMatcher.hasCause(
+                        failure, cause -> types.stream().anyMatch(each -> AdviceChain.is(cause, each)));
     }
 
     /** One pass through the interceptors. The innermost of them records the client's own outcome. */
@@ -138,6 +223,16 @@ final class HttpCall {
         void observed(Object outcome) {
             failure = outcome instanceof Throwable problem ? problem : null;
             response = outcome instanceof Throwable ? NO_RESPONSE : outcome;
+            if (failure == null
+                    && throttle.hasDebt(server)
+                    && HttpFailures.ofStatus(HttpMessages.status(outcome), null).isAnswer()) {
+                throttle.answered(server);
+            }
+        }
+
+        /** Makes this attempt the latest again, because the next one has sent nothing. */
+        void restore() {
+            latest = this;
         }
 
         /** Records the exception of this attempt, and returns the failure or the result for the policies. */

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -29,13 +30,20 @@ final class HttpClientBeans implements BeanPostProcessor {
             "org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder",
             "org.springframework.boot.http.client.reactive.HttpComponentsClientHttpConnectorBuilder");
 
+    @Bean
+    static ClientReport reknitClientReport(ConfigurableListableBeanFactory beans) {
+        return new ClientReport(beans);
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         Class<?> type = bean.getClass();
         Object guarded;
         if (TEMPLATE_BUILDERS.contains(type.getName())) {
             guarded = ClientInternals.invoke(bean, "additionalCustomizers", List.of(templateCustomizer(type)));
-        } else if (APACHE_BUILDERS.contains(type.getName())) {
+        } else if (APACHE_BUILDERS.contains(type.getName())
+                && !HttpSettings.isLenient(HttpServers.inForce(), HttpSettings.ALL)) {
+            // The lenient mode keeps Apache's retries: they get some requests answered that the guard would not repeat.
             Consumer<Object> customizer = HttpClientBeans::disableRetries;
             guarded = ClientInternals.invoke(bean, "withHttpClientCustomizer", customizer);
         } else if (type.getName().equals(REST_TEMPLATE) && GuardedTemplate.wasGuarded(bean)) {

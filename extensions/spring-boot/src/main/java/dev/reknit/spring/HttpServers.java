@@ -25,10 +25,22 @@ final class HttpServers {
     /** Finds the host and port of a URL. {@code URI.getHost} would reject a name with an underscore. */
     private static final Pattern SERVER = Pattern.compile("[^/?#]*//(?:[^/?#]*@)?(([^/?#]*?)(?::\\d*)?)(?:[/?#]|$)");
 
+    private static volatile List<Setting> inForce = List.of();
+
     private final Set<String> named = ConcurrentHashMap.newKeySet();
+    private final RetryThrottle throttle = new RetryThrottle();
     private volatile Current current = new Current(List.of(), Set.of(), new ConcurrentHashMap<>());
 
     private record Current(List<Setting> settings, Set<String> configurations, Map<Variant, ServerGuard> guards) {}
+
+    /** Applies the settings of an application. Each change of them must be another list. */
+    static void reconfigure(List<Setting> settings) {
+        inForce = settings;
+    }
+
+    static List<Setting> inForce() {
+        return inForce;
+    }
 
     /**
      * Begins a call.
@@ -62,13 +74,15 @@ final class HttpServers {
                 payload,
                 clientNanos);
         ServerGuard guard = now.guards.get(variant);
-        guard = guard != null ? guard : now.guards.computeIfAbsent(variant, ServerGuard::of);
-        return guard.isDisabled() ? null : new HttpCall(guard, method, server);
+        guard = guard != null
+                ? guard
+                : now.guards.computeIfAbsent(variant, absent -> ServerGuard.of(absent, now.settings));
+        return guard.isDisabled() ? null : new HttpCall(guard, method, server, servers.throttle);
     }
 
     @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost time on each request.
     private Current current() {
-        List<Setting> settings = ReknitApplication.inForce();
+        List<Setting> settings = inForce;
         Current now = current;
         if (now.settings != settings) {
             now = new Current(settings, HttpSettings.configurations(settings), new ConcurrentHashMap<>());

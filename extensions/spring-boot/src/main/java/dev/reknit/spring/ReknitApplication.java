@@ -45,8 +45,6 @@ public final class ReknitApplication
     /** The running applications; the last one applies. Also guards the settings and tests of each. */
     private static final Deque<ReknitApplication> ALIVE = new ArrayDeque<>();
 
-    private static volatile List<Setting> inForce = List.of();
-
     private final ConfigurableApplicationContext context;
     private final List<Environment> tests = new ArrayList<>();
     private Settings settings = new Settings(List.of(), Resilience4jCloud.DEFAULTS);
@@ -57,16 +55,15 @@ public final class ReknitApplication
     /** Null for an auxiliary context, such as Spring Cloud's bootstrap context. */
     private @Nullable ContextLifecycle lifecycle;
 
-    /** The runtime's settings, and those that select the policies of Spring Cloud's breakers. */
-    record Settings(List<Setting> all, Resilience4jCloud cloud) {}
+    /** The runtime's settings, those that select the policies of Spring Cloud's breakers, and those of HTTP clients. */
+    record Settings(List<Setting> all, Resilience4jCloud cloud, List<Setting> http) {
+        Settings(List<Setting> all, Resilience4jCloud cloud) {
+            this(all, cloud, List.of());
+        }
+    }
 
     ReknitApplication(ConfigurableApplicationContext context) {
         this.context = context;
-    }
-
-    /** Returns the settings of the application that applies. Each change of them yields another list. */
-    static List<Setting> inForce() {
-        return inForce;
     }
 
     @Override
@@ -103,13 +100,16 @@ public final class ReknitApplication
 
     private Settings read(Consumer<Event> warnings) {
         List<Setting> read = new ArrayList<>(SpringSettings.read(context));
+        List<Setting> http = List.copyOf(read);
+        read.removeIf(HttpSettings::isOfStarter);
         Settings imported = Resilience4jSettings.read(context, List.copyOf(read), warnings);
         read.addAll(imported.all);
         return new Settings(
                 testStores == null
                         ? read
                         : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader()),
-                imported.cloud);
+                imported.cloud,
+                http);
     }
 
     private void takeOver(Settings next) {
@@ -134,7 +134,7 @@ public final class ReknitApplication
             BeanFactory beans = context.getBeanFactory();
             Environment.instancesFrom(type -> beans.getBeanProvider(type).getIfUnique());
             settings = next;
-            inForce = next.all;
+            HttpServers.reconfigure(next.http);
             ALIVE.remove(this);
             ALIVE.addLast(this);
         }
@@ -227,7 +227,7 @@ public final class ReknitApplication
             Environment.instancesFrom(type -> null);
             Environment.system().configuration().supply(List.of(), null, RuntimeKeys::canonical, false);
             CloudGuards.reconfigure(Resilience4jCloud.DEFAULTS);
-            inForce = List.of();
+            HttpServers.reconfigure(List.of());
         }
     }
 }

@@ -16,10 +16,14 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Configures settings, the lifecycle, and the guarding of clients, transactions and {@code @Async} methods. Features
@@ -68,9 +72,21 @@ public class ReknitAutoConfiguration {
 
     /** Guards the HTTP clients. Opt-in. */
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnProperty("reknit.http.enabled")
+    @Conditional(HttpEnabled.class)
     @Import(HttpClientBeans.class)
     static class HttpConfiguration {}
+
+    /** A mode enables the guard, unless {@code reknit.http.enabled} is false. */
+    static final class HttpEnabled implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Environment properties = context.getEnvironment();
+            String enabled = properties.getProperty("reknit.http.enabled");
+            return enabled == null
+                    ? properties.containsProperty("reknit.http.mode")
+                    : !enabled.equalsIgnoreCase("false");
+        }
+    }
 
     @Bean(WeavingCheck.BEAN)
     static WeavingCheck reknitWeavingCheck(ConfigurableApplicationContext context, ReknitProperties properties) {

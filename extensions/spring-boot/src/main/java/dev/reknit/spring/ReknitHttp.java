@@ -1,7 +1,7 @@
 package dev.reknit.spring;
 
 /**
- * Guards the requests of an HTTP client that the application builds itself, as {@code reknit.http.enabled} does for
+ * Guards the requests of an HTTP client that the application builds itself, as {@code reknit.http.mode} does for
  * those that Spring Boot builds.
  *
  * <pre>{@code
@@ -16,7 +16,8 @@ package dev.reknit.spring;
 public final class ReknitHttp {
     /**
      * The request attribute that declares whether executing a request twice is safe. Its value is a {@code Boolean},
-     * and takes precedence over the HTTP method and the settings.
+     * and takes precedence over the HTTP method and the settings. A PUT or DELETE needs it to be retried after a
+     * timeout, since the server may then execute the first attempt after a later request.
      */
     public static final String IDEMPOTENT = "dev.reknit.spring.ReknitHttp.idempotent";
 

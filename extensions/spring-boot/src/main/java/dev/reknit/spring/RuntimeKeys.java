@@ -130,14 +130,21 @@ final class RuntimeKeys {
 
     /** Translates a setting of all HTTP servers, or of one. A host's dots separate elements, as in a variable. */
     private @Nullable String ofHttp(List<String> elements) {
-        if (elements.size() < 2) {
-            String unused = among(List.of(Key.ENABLED), elements, "http");
-            return null;
+        if (elements.size() < 2 || elements.get(0).equals("renewed")) {
+            return switch (among(List.of(Key.ENABLED, HttpSettings.MODE, "renewedHeaders"), elements, "http")) {
+                case Key.ENABLED -> null;
+                case HttpSettings.MODE -> HttpSettings.key("", HttpSettings.MODE);
+                default -> HttpSettings.RENEWED_HEADERS;
+            };
         }
         if (!elements.get(0).equals("servers")) {
             return HttpSettings.key("", attribute(elements));
         }
-        return named(elements.subList(1, elements.size()), true, this::attribute, HttpSettings::key);
+        return named(
+                elements.subList(1, elements.size()),
+                true,
+                rest -> rest.equals(List.of(HttpSettings.MODE)) ? HttpSettings.MODE : attribute(rest),
+                HttpSettings::key);
     }
 
     private static String global(String prefix, String attribute) {

@@ -14,6 +14,7 @@ import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.config.Overrides;
+import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.internal.ResilientParts;
@@ -37,8 +38,21 @@ import org.springframework.util.ClassUtils;
  * @param streamNanos how long an upload or an event stream may be silent; 0 for no limit
  * @param isUpload whether only silence ends an attempt, and not its duration
  * @param isDisabled whether the settings disable all policies
+ * @param isUnlimited whether not even the deadline of an enclosing call ends a request
+ * @param isThrottled whether the {@link RetryThrottle} applies
+ * @param isDeclaredIdempotent whether the request or the settings say so, and not only the HTTP method
+ * @param renewedHeaders the parts of a request that the filters of a {@code WebClient} may change in a retry
  */
-record ServerGuard(Guard guard, long timeoutNanos, long streamNanos, boolean isUpload, boolean isDisabled) {
+record ServerGuard(
+        Guard guard,
+        long timeoutNanos,
+        long streamNanos,
+        boolean isUpload,
+        boolean isDisabled,
+        boolean isUnlimited,
+        boolean isThrottled,
+        boolean isDeclaredIdempotent,
+        Set<String> renewedHeaders) {
     /** The size of the largest request body that is no upload. */
     static final int MAX_SMALL_BYTES = 1 << 20;
 
@@ -71,7 +85,7 @@ record ServerGuard(Guard guard, long timeoutNanos, long streamNanos, boolean isU
             Payload payload,
             long clientNanos) {}
 
-    static ServerGuard of(Variant variant) {
+    static ServerGuard of(Variant variant, List<Setting> inForce) {
         String name = Objects.requireNonNullElse(
                 variant.server, "others" + variant.configuration.replace(HttpSettings.ALL, ""));
         Overrides settings = Environment.current()
@@ -80,7 +94,11 @@ record ServerGuard(Guard guard, long timeoutNanos, long streamNanos, boolean isU
                         Target.ofGuard(ReknitHttp.class, name),
                         ClassUtils.getMethod(ReknitHttp.class, "guard", Object.class),
                         ReknitHttp.class);
-        var unused = settings.select(variant.configuration, true);
+        // The strict mode alone adds no setting to a configuration.
+        String configuration = settings.select(variant.configuration, true).isEmpty() ? variant.configuration : "";
+        boolean lenient = HttpSettings.isLenient(inForce, variant.configuration);
+        Idempotent ofServer = settings.unwritten(Idempotent.class);
+        Boolean declared = variant.declared == null && ofServer != null ? (Boolean) ofServer.value() : variant.declared;
 
         // The client's own timeout gets a head start, so that the application sees the exception that it expects.
         long timeoutDefault = part(Timeout.class).value() + millis(variant.clientNanos);
@@ -107,16 +125,20 @@ record ServerGuard(Guard guard, long timeoutNanos, long streamNanos, boolean isU
         }
         long streamNanos = callNanos > 0 ? callNanos : TimeUnit.MILLISECONDS.toNanos(callDefault);
         return new ServerGuard(
-                Guard.of(ReknitHttp.class, name, policies(variant, resilient, settings)),
+                Guard.of(ReknitHttp.class, name, policies(variant, resilient, declared, configuration)),
                 timeoutNanos,
                 timeoutNanos == 0 ? 0 : Math.max(timeoutNanos, streamNanos),
                 variant.payload != Payload.SMALL,
                 Stream.of(Retry.class, CircuitBreaker.class, Timeout.class, Bulkhead.class)
-                        .allMatch(each -> configured(settings, each, Map.of()) == null));
+                        .allMatch(each -> configured(settings, each, Map.of()) == null),
+                lenient && timeoutNanos == 0 && callNanos == 0,
+                lenient && retry != null && retry.pauseWhenFutile() && !retry.awaitRecovery(),
+                Boolean.TRUE.equals(declared),
+                HttpSettings.renewedHeaders(inForce, variant.configuration));
     }
 
     private static PolicySettings<?>[] policies(
-            Variant variant, PolicySettings<Resilient> resilient, Overrides settings) {
+            Variant variant, PolicySettings<Resilient> resilient, @Nullable Boolean declared, String configuration) {
         List<PolicySettings<?>> policies = new ArrayList<>();
         policies.add(variant.server != null ? resilient : resilient.with(Resilient::scope, BreakerScope.KEY));
         PolicySettings<Classify> classify = Guard.classify(HttpFailures.class);
@@ -128,11 +150,9 @@ record ServerGuard(Guard guard, long timeoutNanos, long streamNanos, boolean isU
                                 Object.class,
                                 outcome ->
                                         outcome instanceof Throwable failure && FailureMatcher.isRejection(failure)));
-        Idempotent ofServer = settings.unwritten(Idempotent.class);
-        policies.add(Guard.idempotent(
-                Objects.requireNonNullElse(variant.declared, ofServer == null ? variant.byMethod : ofServer.value())));
-        if (!variant.configuration.isEmpty()) {
-            policies.add(Guard.configured(variant.configuration));
+        policies.add(Guard.idempotent(Objects.requireNonNullElse(declared, variant.byMethod)));
+        if (!configuration.isEmpty()) {
+            policies.add(Guard.configured(configuration));
         }
         return policies.toArray(PolicySettings<?>[]::new);
     }

@@ -1,6 +1,7 @@
 package dev.reknit.spring;
 
 import static dev.reknit.runtime.event.Severity.ERROR;
+import static dev.reknit.runtime.event.Severity.INFO;
 import static dev.reknit.runtime.event.Severity.WARN;
 
 import dev.reknit.runtime.event.Condition;
@@ -77,7 +78,31 @@ public enum SpringCode implements Condition {
             WARN,
             "a guarded HTTP client also repeats requests by itself, even a POST",
             "client",
-            "call disableAutomaticRetries() on the builder of Apache's HttpClient");
+            "call disableAutomaticRetries() on the builder of Apache's HttpClient"),
+    SPRING_CLIENTS_WITHOUT_TIMEOUT(
+            "config",
+            WARN,
+            "HTTP clients have no known read timeout, and lenient mode adds none",
+            "clients",
+            "set a read timeout on each client, or reknit.http.timeout.value"),
+    SPRING_CLIENT_NOT_GUARDED(
+            "config",
+            INFO,
+            "a RestTemplate bean is not guarded",
+            "bean",
+            "build it with the RestTemplateBuilder bean, or pass it to ReknitHttp.guard"),
+    SPRING_CLIENT_UNSUPPORTED(
+            "config",
+            WARN,
+            "this version of an HTTP client lacks a field, so the guard may miss its timeout or fail to end a hang",
+            "class field",
+            "upgrade Reknit"),
+    SPRING_RETRY_DIFFERS(
+            "retry",
+            WARN,
+            "retry not sent, the filters of a WebClient have produced another request",
+            "server part",
+            "register a ThreadLocalAccessor for what they read, or list the part in reknit.http.renewed-headers");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

@@ -85,9 +85,7 @@ final class SpringSettings {
         }
         SettingException.throwAny(read.wrong);
         List<Setting> all = List.copyOf(read.settings.values());
-        if (all.stream().anyMatch(each -> each.key().startsWith(HttpSettings.PREFIX))) {
-            HttpSettings.inherited(all).forEach(each -> read.settings.putIfAbsent(canonical(each.key()), each));
-        }
+        HttpSettings.inherited(all).forEach(each -> read.settings.putIfAbsent(canonical(each.key()), each));
         return List.copyOf(read.settings.values());
     }
 
@@ -115,6 +113,7 @@ final class SpringSettings {
                             && known.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
             boolean unrelated = section.equals("http")
                     ? !environment.containsProperty("reknit.http.enabled")
+                            && !environment.containsProperty("reknit.http.mode")
                     : !OF_POLICIES.contains(section) && !section.equals("stores");
             if (!ofProcess || !unrelated) {
                 wrong.add(new SettingException(shown, String.valueOf(unknown.getMessage())));

@@ -194,7 +194,7 @@ final class Repeats {
             run.publish(RuntimeCode.REPEAT_WITHHELD.with(
                     run.method().site(),
                     objection.reason,
-                    objection.fix,
+                    run.reword(objection.fix),
                     run.method().name(),
                     instance,
                     describe(outcome)));

@@ -7,6 +7,7 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.internal.IntegratedCall;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import java.time.Duration;
@@ -273,6 +274,32 @@ public final class Run {
      */
     public @Nullable String rewind() {
         return attempts.rewind();
+    }
+
+    /**
+     * Returns the body of a guard if an integration has supplied it; otherwise null.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public @Nullable IntegratedCall integration() {
+        // The first test spares a woven method from loading the classes of guards.
+        return !(method() instanceof GuardedMethod)
+                        && method() instanceof GuardedLambda
+                        && arguments[GuardedLambda.BODY] instanceof IntegratedCall call
+                ? call
+                : null;
+    }
+
+    /**
+     * Returns advice in the terms in which the user configures this call.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public String reword(String advice) {
+        IntegratedCall call = integration();
+        return call == null ? advice : call.reword(advice);
     }
 
     // ---- making an attempt

@@ -13,6 +13,7 @@ import dev.reknit.runtime.event.Event.CallRecovered;
 import dev.reknit.runtime.event.Event.GaveUp;
 import dev.reknit.runtime.internal.CallTimeLimit;
 import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.runtime.internal.IntegratedCall;
 import dev.reknit.runtime.internal.LateRejections;
 import dev.reknit.runtime.metrics.RetryMeters.End;
 import java.util.ArrayList;
@@ -214,6 +215,12 @@ final class RetryLayer implements Layer, CallTimeLimit {
         // A step's retries are durable, and must not depend on the memory of one process.
         if (feedback != null && step == null && !feedback.tryBeginRetry(countedFailures)) {
             gaveUp("such retries almost never succeed, and are paused", End.NO_RETRY_LEFT);
+            return false;
+        }
+        IntegratedCall integration = run.integration();
+        String objection = integration == null ? null : integration.requestRetry(run.verdict(), run.failure());
+        if (objection != null) {
+            gaveUp(objection, End.NOT_RETRYABLE);
             return false;
         }
         String whyNotRewound = run.rewind();

@@ -251,7 +251,7 @@ final class TimeoutPolicy implements Policy {
         Duration limit = Duration.ofNanos(nanos);
         String advice = endsCall ? ", the rest of its callTimeout; raise Retry.callTimeout" : "; raise Timeout.value";
         TimeoutException timeout = new TimeoutException(
-                site + " took longer than " + Nanos.text(nanos) + advice + " if that is normal", limit);
+                site + " took longer than " + Nanos.text(nanos) + run.reword(advice) + " if that is normal", limit);
         return run.method().translate(timeout);
     }
 
