@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.runtime.internal.MissingWeaving;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -43,7 +44,7 @@ final class ApplicationClasses {
                 found.add(own);
             }
         }
-        return found.stream().filter(WeavingCheck::isOfApplication).toList();
+        return found.stream().filter(ApplicationClasses::isOfApplication).toList();
     }
 
     /** Returns the class behind a bean's proxies without creating the bean, or null if it is unknown. */
@@ -75,6 +76,16 @@ final class ApplicationClasses {
         } catch (LinkageError missingDependency) {
             return Stream.empty();
         }
+    }
+
+    static boolean isOfApplication(Class<?> type) {
+        return type.getClassLoader() != null
+                && (!type.getName().startsWith("org.springframework.")
+                        || type.getName().startsWith("org.springframework.samples."));
+    }
+
+    static boolean isByAspectJ(Class<?> type) {
+        return MissingWeaving.hasMember(type, "ajc$");
     }
 
     static Stream<Method> methods(Class<?> type) {

@@ -16,7 +16,7 @@ final class BeanMethods {
      */
     static void forEach(Class<?> bean, Consumer<GuardedMethod> action) {
         for (Class<?> owner = bean;
-                owner != null && WeavingCheck.isOfApplication(owner);
+                owner != null && ApplicationClasses.isOfApplication(owner);
                 owner = owner.getSuperclass()) {
             visit(owner, action);
         }

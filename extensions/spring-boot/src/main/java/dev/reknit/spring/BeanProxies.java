@@ -50,7 +50,7 @@ final class BeanProxies implements ContainerProxies {
     /** Registers a bean as the post-processors have passed it on so far. */
     void add(Object bean, String name, boolean initialized) {
         Object target = target(bean);
-        if (!WeavingCheck.isOfApplication(target.getClass())) {
+        if (!ApplicationClasses.isOfApplication(target.getClass())) {
             return;
         }
         for (Object each = collected.poll(); each != null; each = collected.poll()) {

@@ -72,7 +72,7 @@ final class ClientGuards implements BeanPostProcessor {
         Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
         for (Class<?> client : bean.getClass().getInterfaces()) {
             boolean hasCode = client.isAssignableFrom(target) && !target.isInterface() && !Proxy.isProxyClass(target);
-            if (hasCode || !WeavingCheck.isOfApplication(client)) {
+            if (hasCode || !ApplicationClasses.isOfApplication(client)) {
                 continue;
             }
             for (Method each : client.getMethods()) {

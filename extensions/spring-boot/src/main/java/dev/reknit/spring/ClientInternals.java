@@ -27,6 +27,8 @@ final class ClientInternals {
     /** Apache's classic client has this socket timeout unless the application sets one. */
     private static final long APACHE_DEFAULT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
+    static final String REST_TEMPLATE = "org.springframework.web.client.RestTemplate";
+
     private static final String SPRING = "org.springframework.http.client.";
     private static final String APACHE = "org.apache.hc.client5.http.impl.";
 

@@ -66,7 +66,7 @@ final class ClientReport implements InstantiationAwareBeanPostProcessor, SmartIn
         for (String name : beans.getSingletonNames()) {
             Object bean = beans.getSingleton(name);
             if (bean != null
-                    && HttpClientBeans.REST_TEMPLATE.equals(bean.getClass().getName())
+                    && ClientInternals.REST_TEMPLATE.equals(bean.getClass().getName())
                     && !GuardedTemplate.wasGuarded(bean)) {
                 Environment.system().publish(SpringCode.SPRING_CLIENT_NOT_GUARDED.with(name));
             }

@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.spring.CloudKeys.Id;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.RateLimit;
@@ -28,12 +29,8 @@ import java.util.stream.Stream;
  * Under the compatibility with Resilience4j, {@link Resilience4jCloud} adds its policies. The blocking and the reactive breaker of an id share their state.
  */
 final class CloudGuards {
-    private static final List<Class<? extends Annotation>> POLICIES =
-            List.of(CircuitBreaker.class, Timeout.class, Retry.class, Bulkhead.class, RateLimit.class);
     private static volatile Current current = new Current(Resilience4jCloud.DEFAULTS);
 
-    /** A breaker that the application has asked a factory for. */
-    record Id(String name, String group, boolean reactive) {}
 
     private record Current(Resilience4jCloud imported, Map<Id, Guard> guards, Map<Id, Event> advice) {
         Current(Resilience4jCloud imported) {
@@ -69,7 +66,7 @@ final class CloudGuards {
     private static Guard create(Id id, Current now) {
         Resilience4jCloud imported = now.imported;
         boolean follows = followsResilience4j();
-        String place = place(id.name);
+        String place = CloudKeys.place(id.name);
         List<PolicySettings<?>> policies = new ArrayList<>();
         if (isSet(place, Retry.class)) {
             policies.add(Guard.policy(Retry.class));
@@ -98,17 +95,6 @@ final class CloudGuards {
         return Guard.inOrder(id.name, policies.toArray(PolicySettings<?>[]::new));
     }
 
-    /** Returns an order for these guards, if the application's lacks a policy that every id gets. */
-    static Optional<Setting> completed(Setting order) {
-        String missing = Stream.of("Bulkhead", "Timeout")
-                .filter(each -> !RuntimeKeys.uniform(order.value()).contains(RuntimeKeys.uniform(each)))
-                .map(each -> ", " + each)
-                .collect(Collectors.joining());
-        return missing.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Setting(
-                        CloudGuards.class.getName() + "/" + Key.ORDER, order.value() + missing, order.origin()));
-    }
 
     private static boolean isSet(String place, Class<? extends Annotation> policy) {
         return !Environment.system()
@@ -117,15 +103,4 @@ final class CloudGuards {
                 .isEmpty();
     }
 
-    /**
-     * Returns the prefix of an id's configuration keys, and declares the id's guard. The guard is created only after
-     * the keys are validated.
-     */
-    static String place(String id) {
-        Configuration.addGuard(
-                CloudGuards.class,
-                id,
-                POLICIES.stream().map(Class::getSimpleName).toList());
-        return CloudGuards.class.getName() + "/" + id;
-    }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import org.springframework.core.annotation.MergedAnnotations;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.fields.DeclaredField;
@@ -30,7 +31,7 @@ record DurableFields(ConfigurableListableBeanFactory beans) {
             if (value == null) {
                 return;
             }
-            if (field.isAnnotationPresent(AssumedBean.class)) {
+            if (MergedAnnotations.from(field).isDirectlyPresent("dev.reknit.spring.AssumedBean")) {
                 requireBeans(field, value);
             } else if (DeclaredField.role(field).isSaved() && isData(value)) {
                 Host.keepAsState(value);
@@ -71,7 +72,7 @@ record DurableFields(ConfigurableListableBeanFactory beans) {
 
     private boolean isData(Object value) {
         Class<?> type = value.getClass();
-        return WeavingCheck.isOfApplication(type)
+        return ApplicationClasses.isOfApplication(type)
                 && !type.isSynthetic()
                 && !(value instanceof Enum)
                 && !type.isAnnotationPresent(Checkpointed.class)

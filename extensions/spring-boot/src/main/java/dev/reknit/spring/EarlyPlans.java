@@ -53,7 +53,7 @@ final class EarlyPlans {
      */
     private static boolean isInEffect(GuardedMethod method) {
         return !Modifier.isAbstract(method.method().getModifiers())
-                && (method.isWoven() || WeavingCheck.isByAspectJ(method.site().owner()));
+                && (method.isWoven() || ApplicationClasses.isByAspectJ(method.site().owner()));
     }
 
     private void add(GuardedMethod method, Class<?> bean) {

@@ -20,7 +20,6 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
  */
 @Import({HttpClientBeans.RestGroups.class, HttpClientBeans.WebGroups.class, HttpClientBeans.Feign.class})
 final class HttpClientBeans implements BeanPostProcessor {
-    static final String REST_TEMPLATE = "org.springframework.web.client.RestTemplate";
 
     private static final String GROUPS = "org.springframework.web.service.registry.HttpServiceGroupConfigurer";
     private static final Set<String> TEMPLATE_BUILDERS = Set.of(
@@ -46,7 +45,7 @@ final class HttpClientBeans implements BeanPostProcessor {
             // The lenient mode keeps Apache's retries: they get some requests answered that the guard would not repeat.
             Consumer<Object> customizer = HttpClientBeans::disableRetries;
             guarded = ClientInternals.invoke(bean, "withHttpClientCustomizer", customizer);
-        } else if (type.getName().equals(REST_TEMPLATE) && GuardedTemplate.wasGuarded(bean)) {
+        } else if (type.getName().equals(ClientInternals.REST_TEMPLATE) && GuardedTemplate.wasGuarded(bean)) {
             guarded = ReknitHttp.guard(bean); // Its bean method may have set another request factory.
         } else {
             guarded = GuardedBuilder.of(bean);

@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import java.util.function.Consumer;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
@@ -48,7 +49,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
         @Override
         protected Boolean computeValue(Class<?> type) {
             try {
-                return WeavingCheck.isByAspectJ(type);
+                return ApplicationClasses.isByAspectJ(type);
             } catch (LinkageError missingOptionalType) {
                 return false;
             }
@@ -74,7 +75,11 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
 
     private final transient AdvisorBeans advisors;
 
-    PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
+    /** Fails for a woven method that cannot leave its policies to a proxy. */
+    private final transient Consumer<Method> bodyCheck;
+
+    PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions, Consumer<Method> bodyCheck) {
+        this.bodyCheck = bodyCheck;
         this.beans = beans;
         this.transactions = transactions;
         advisors = new AdvisorBeans(beans);
@@ -215,7 +220,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
 
         Guarded(@Nullable List<Advisor> ofProxy) {
             this.ofProxy = ofProxy;
-            setClassFilter(WeavingCheck::isOfApplication);
+            setClassFilter(ApplicationClasses::isOfApplication);
         }
 
         @Override
@@ -259,7 +264,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
                 Environment.system().publish(code.with(target.getName(), method.getName()));
             }
             if ((transactional || async) && declared.isWoven()) {
-                WeavingCheck.requireBody(method);
+                bodyCheck.accept(method);
                 return true;
             }
             return false;

@@ -47,7 +47,7 @@ public final class ReknitApplication
 
     private final ConfigurableApplicationContext context;
     private final List<Environment> tests = new ArrayList<>();
-    private Settings settings = new Settings(List.of(), Resilience4jCloud.DEFAULTS);
+    private Settings settings = new Settings(List.of(), Resilience4jCloud.DEFAULTS, List.of());
     private volatile boolean running;
     private volatile EarlyPlans plans = EarlyPlans.NONE;
     private @Nullable TestStores testStores;
@@ -56,11 +56,7 @@ public final class ReknitApplication
     private @Nullable ContextLifecycle lifecycle;
 
     /** The runtime's settings, those that select the policies of Spring Cloud's breakers, and those of HTTP clients. */
-    record Settings(List<Setting> all, Resilience4jCloud cloud, List<Setting> http) {
-        Settings(List<Setting> all, Resilience4jCloud cloud) {
-            this(all, cloud, List.of());
-        }
-    }
+    record Settings(List<Setting> all, Resilience4jCloud cloud, List<Setting> http) {}
 
     ReknitApplication(ConfigurableApplicationContext context) {
         this.context = context;
@@ -102,13 +98,13 @@ public final class ReknitApplication
         List<Setting> read = new ArrayList<>(SpringSettings.read(context));
         List<Setting> http = List.copyOf(read);
         read.removeIf(HttpSettings::isOfStarter);
-        Settings imported = Resilience4jSettings.read(context, List.copyOf(read), warnings);
-        read.addAll(imported.all);
+        Resilience4jSettings.Imported imported = Resilience4jSettings.read(context, List.copyOf(read), warnings);
+        read.addAll(imported.all());
         return new Settings(
                 testStores == null
                         ? read
                         : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader()),
-                imported.cloud,
+                imported.cloud(),
                 http);
     }
 

@@ -113,6 +113,6 @@ public class ReknitAutoConfiguration {
                 beans,
                 Binder.get(environment)
                         .bind("reknit.transactions", Transactions.class)
-                        .orElseGet(() -> Transactions.PER_ATTEMPT));
+                        .orElseGet(() -> Transactions.PER_ATTEMPT), WeavingCheck::requireBody);
     }
 }

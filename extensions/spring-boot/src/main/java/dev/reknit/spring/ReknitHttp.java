@@ -34,7 +34,7 @@ public final class ReknitHttp {
     @SuppressWarnings("unchecked") // The result has the interface of a builder, or is the argument.
     public static <C> C guard(C client) {
         Object guarded = GuardedBuilder.of(client);
-        if (guarded == null && AdviceChain.is(client, HttpClientBeans.REST_TEMPLATE)) {
+        if (guarded == null && AdviceChain.is(client, ClientInternals.REST_TEMPLATE)) {
             GuardedTemplate.guard(client);
             return client;
         }

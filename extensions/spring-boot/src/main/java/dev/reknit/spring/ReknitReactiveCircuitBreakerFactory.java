@@ -2,7 +2,7 @@ package dev.reknit.spring;
 
 import dev.reknit.reactor.Publishers;
 import dev.reknit.runtime.Guard;
-import dev.reknit.spring.CloudGuards.Id;
+import dev.reknit.spring.CloudKeys.Id;
 import dev.reknit.spring.ReknitCircuitBreakerFactory.GuardBuilder;
 import java.util.function.Function;
 import java.util.function.Supplier;

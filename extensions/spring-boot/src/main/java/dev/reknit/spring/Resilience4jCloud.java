@@ -13,7 +13,7 @@ import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.spring.CloudGuards.Id;
+import dev.reknit.spring.CloudKeys.Id;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

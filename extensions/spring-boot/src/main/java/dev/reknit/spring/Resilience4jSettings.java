@@ -7,7 +7,6 @@ import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.time.SystemTime;
-import dev.reknit.spring.ReknitApplication.Settings;
 import dev.reknit.spring.Resilience4jProperties.Entry;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -41,6 +40,9 @@ final class Resilience4jSettings {
     private final Map<String, Entry> configs;
     private final Map<String, Entry> instances = new LinkedHashMap<>();
 
+    /** The settings for the runtime, and those that select the policies of Spring Cloud's breakers. */
+    record Imported(List<Setting> all, Resilience4jCloud cloud) {}
+
     private Resilience4jSettings(Resilience4jModule module, Resilience4jProperties properties) {
         this.module = module;
         configs = properties.entries(module.property("configs"), module.keys());
@@ -60,7 +62,7 @@ final class Resilience4jSettings {
      * @param own the settings under {@code reknit}
      * @throws SettingException if a value is invalid, or a key without a counterpart decides what happens to calls
      */
-    static Settings read(ConfigurableApplicationContext context, List<Setting> own, Consumer<Event> warnings) {
+    static Imported read(ConfigurableApplicationContext context, List<Setting> own, Consumer<Event> warnings) {
         ClassLoader loader = context.getBeanFactory().getBeanClassLoader();
         // A separate environment sees reknit.properties, but not the settings of another application.
         Environment separate = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
@@ -83,7 +85,7 @@ final class Resilience4jSettings {
                         .findFirst()
                         .ifPresent(each -> warnings.accept(SpringCode.SPRING_RESILIENCE4J_NOT_READ.with(place(each))));
             }
-            return new Settings(imported, Resilience4jCloud.DEFAULTS);
+            return new Imported(imported, Resilience4jCloud.DEFAULTS);
         }
         List<SettingException> wrong = new ArrayList<>();
         boolean hasFactory = hasCloudFactory(context);
@@ -96,7 +98,7 @@ final class Resilience4jSettings {
         Setting order = setting(separate, ORDER, loader);
         checkOrder(properties, order != null);
         if (order != null) {
-            CloudGuards.completed(order).ifPresent(imported::add);
+            CloudKeys.completed(order).ifPresent(imported::add);
         }
         SettingException.throwAny(wrong);
         Resilience4jProperties ofCloud = new Resilience4jProperties(context.getEnvironment(), Resilience4jCloud.ROOT);
@@ -110,7 +112,7 @@ final class Resilience4jSettings {
                         LinkedHashMap::new,
                         Collectors.mapping(Resilience4jSettings::place, Collectors.joining(", "))))
                 .forEach((fix, keys) -> warnings.accept(SpringCode.SPRING_RESILIENCE4J_UNSUPPORTED.with(keys, fix)));
-        return new Settings(imported, cloud);
+        return new Imported(imported, cloud);
     }
 
     private static boolean hasCloudFactory(ConfigurableApplicationContext context) {

@@ -106,7 +106,7 @@ final class RuntimeKeys {
                         rest,
                         variable,
                         this::attributeAfterName,
-                        (id, attribute) -> CloudGuards.place(id) + "/" + attribute);
+                        (id, attribute) -> CloudKeys.place(id) + "/" + attribute);
             case "http" -> ofHttp(rest);
             case "methods" -> {
                 if (!variable && !name.toString().startsWith("reknit.methods[")) {
@@ -270,7 +270,7 @@ final class RuntimeKeys {
         return key.startsWith(STORE)
                         || key.startsWith(Defaults.CONFIGS)
                         || key.startsWith(Compatibility.IMPORTED)
-                        || key.startsWith(CloudGuards.class.getName())
+                        || key.startsWith(CloudKeys.OWNER)
                 ? Stream.of(key.split("/", -1)).map(RuntimeKeys::uniform).collect(Collectors.joining("/"))
                 : key;
     }

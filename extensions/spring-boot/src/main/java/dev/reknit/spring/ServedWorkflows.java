@@ -43,7 +43,7 @@ final class ServedWorkflows implements SmartInitializingSingleton, SmartLifecycl
 
     private static boolean hasWorkflows(Class<?> type) {
         try {
-            return WeavingCheck.isOfApplication(type) && Engines.hasWorkflows(type);
+            return ApplicationClasses.isOfApplication(type) && Engines.hasWorkflows(type);
         } catch (LinkageError missingOptionalType) {
             return false;
         }

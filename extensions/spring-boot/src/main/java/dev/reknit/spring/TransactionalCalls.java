@@ -118,7 +118,7 @@ final class TransactionalCalls implements ContainerTransactions {
      */
     void add(Object bean, boolean singleton, boolean initialized) {
         Class<?> type = ClassUtils.getUserClass(bean);
-        if (!WeavingCheck.isOfApplication(type)) {
+        if (!ApplicationClasses.isOfApplication(type)) {
             return;
         }
         if (!examined.contains(type) && (examine(type) || initialized)) {

@@ -136,12 +136,12 @@ final class WeavingCheck implements SmartInitializingSingleton {
 
     private static boolean isNotWoven(Class<?> type) {
         // A generated class, such as the mock of an interface, is never woven, although it may copy annotations.
-        if (type.isInterface() || GeneratedClasses.bean(type) != type || !isOfApplication(type)) {
+        if (type.isInterface() || GeneratedClasses.bean(type) != type || !ApplicationClasses.isOfApplication(type)) {
             return false;
         }
         try {
             return !MissingWeaving.hasMember(type, WOVEN)
-                    && !isByAspectJ(type)
+                    && !ApplicationClasses.isByAspectJ(type)
                     && (isUnwovenDurable(type)
                             || Stream.of(type.getDeclaredMethods()).anyMatch(WeavingCheck::needsWeaving)
                             || Stream.of(type.getDeclaredFields())
@@ -159,13 +159,5 @@ final class WeavingCheck implements SmartInitializingSingleton {
                         && OF_STATE.stream().anyMatch(each -> declared.annotation(each) != null));
     }
 
-    static boolean isOfApplication(Class<?> type) {
-        return type.getClassLoader() != null
-                && (!type.getName().startsWith("org.springframework.")
-                        || type.getName().startsWith("org.springframework.samples."));
-    }
 
-    static boolean isByAspectJ(Class<?> type) {
-        return MissingWeaving.hasMember(type, "ajc$");
-    }
 }
