@@ -1,6 +1,5 @@
 package dev.reknit.spring;
 
-import dev.reknit.spring.CloudKeys.Id;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.RateLimit;
@@ -10,19 +9,18 @@ import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
-import dev.reknit.runtime.config.Configuration;
-import dev.reknit.runtime.config.Key;
-import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.spring.internal.resilience4j.Resilience4jCloud;
+import dev.reknit.spring.internal.resilience4j.Resilience4jSettings;
+import dev.reknit.spring.internal.settings.CloudKeys;
+import dev.reknit.spring.internal.settings.CloudKeys.Id;
+import dev.reknit.spring.internal.settings.RuntimeKeys;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The guards behind Spring Cloud's circuit breakers: a breaker, and each further policy that is configured for the id.
@@ -30,7 +28,6 @@ import java.util.stream.Stream;
  */
 final class CloudGuards {
     private static volatile Current current = new Current(Resilience4jCloud.DEFAULTS);
-
 
     private record Current(Resilience4jCloud imported, Map<Id, Guard> guards, Map<Id, Event> advice) {
         Current(Resilience4jCloud imported) {
@@ -66,7 +63,7 @@ final class CloudGuards {
     private static Guard create(Id id, Current now) {
         Resilience4jCloud imported = now.imported;
         boolean follows = followsResilience4j();
-        String place = CloudKeys.place(id.name);
+        String place = CloudKeys.place(id.name());
         List<PolicySettings<?>> policies = new ArrayList<>();
         if (isSet(place, Retry.class)) {
             policies.add(Guard.policy(Retry.class));
@@ -92,9 +89,8 @@ final class CloudGuards {
         if (ownBulkhead) {
             policies.add(Guard.policy(Bulkhead.class));
         }
-        return Guard.inOrder(id.name, policies.toArray(PolicySettings<?>[]::new));
+        return Guard.inOrder(id.name(), policies.toArray(PolicySettings<?>[]::new));
     }
-
 
     private static boolean isSet(String place, Class<? extends Annotation> policy) {
         return !Environment.system()
@@ -102,5 +98,4 @@ final class CloudGuards {
                 .named(place + "/" + policy.getSimpleName() + "/", RuntimeKeys.attributes(policy), null)
                 .isEmpty();
     }
-
 }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.circuitbreaker.CircuitBreakers;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.MeterType;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.spring.internal.stores.ContextLifecycle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

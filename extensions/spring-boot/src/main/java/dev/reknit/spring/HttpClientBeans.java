@@ -1,5 +1,14 @@
 package dev.reknit.spring;
 
+import dev.reknit.spring.internal.http.ClientInternals;
+import dev.reknit.spring.internal.http.ClientReport;
+import dev.reknit.spring.internal.http.GuardedBuilder;
+import dev.reknit.spring.internal.http.GuardedFeignClient;
+import dev.reknit.spring.internal.http.GuardedFilter;
+import dev.reknit.spring.internal.http.GuardedRequestFactory;
+import dev.reknit.spring.internal.http.GuardedTemplate;
+import dev.reknit.spring.internal.http.HttpServers;
+import dev.reknit.spring.internal.settings.HttpSettings;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;

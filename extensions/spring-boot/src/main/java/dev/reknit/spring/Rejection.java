@@ -3,6 +3,7 @@ package dev.reknit.spring;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.RateLimitException;
+import dev.reknit.spring.internal.advice.AdviceChain;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,11 @@
 package dev.reknit.spring;
 
 import dev.reknit.spring.ReknitProperties.Transactions;
+import dev.reknit.spring.internal.advice.ClientGuards;
+import dev.reknit.spring.internal.advice.PolicyAdvisor;
+import dev.reknit.spring.internal.advice.StepTransactions;
+import dev.reknit.spring.internal.stores.AtomicWrapping;
+import dev.reknit.spring.internal.stores.ContextLifecycle;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -113,6 +118,7 @@ public class ReknitAutoConfiguration {
                 beans,
                 Binder.get(environment)
                         .bind("reknit.transactions", Transactions.class)
-                        .orElseGet(() -> Transactions.PER_ATTEMPT), WeavingCheck::requireBody);
+                        .orElseGet(() -> Transactions.PER_ATTEMPT),
+                WeavingCheck::requireBody);
     }
 }

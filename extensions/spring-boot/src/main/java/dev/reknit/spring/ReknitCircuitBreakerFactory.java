@@ -3,7 +3,7 @@ package dev.reknit.spring;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.runtime.Guard;
-import dev.reknit.spring.CloudKeys.Id;
+import dev.reknit.spring.internal.settings.CloudKeys.Id;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,10 @@
 package dev.reknit.spring;
 
+import dev.reknit.spring.internal.advice.AdviceChain;
+import dev.reknit.spring.internal.http.ClientInternals;
+import dev.reknit.spring.internal.http.GuardedBuilder;
+import dev.reknit.spring.internal.http.GuardedTemplate;
+
 /**
  * Guards the requests of an HTTP client that the application builds itself, as {@code reknit.http.mode} does for
  * those that Spring Boot builds.

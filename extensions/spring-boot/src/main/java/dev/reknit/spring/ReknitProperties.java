@@ -7,7 +7,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The starter's own properties. {@link SpringSettings} passes all others under {@code reknit} to the runtime.
+ * The starter's own properties. {@code SpringSettings} passes all others under {@code reknit} to the runtime.
  *
  * @param metrics for {@code reknit-micrometer}
  * @param tracing which calls have spans

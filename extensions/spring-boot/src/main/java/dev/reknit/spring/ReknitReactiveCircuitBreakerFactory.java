@@ -2,8 +2,8 @@ package dev.reknit.spring;
 
 import dev.reknit.reactor.Publishers;
 import dev.reknit.runtime.Guard;
-import dev.reknit.spring.CloudKeys.Id;
 import dev.reknit.spring.ReknitCircuitBreakerFactory.GuardBuilder;
+import dev.reknit.spring.internal.settings.CloudKeys.Id;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

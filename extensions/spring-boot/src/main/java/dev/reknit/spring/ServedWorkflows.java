@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.spring.internal.settings.ApplicationClasses;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Registration;

@@ -1,6 +1,8 @@
 package dev.reknit.spring;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.spring.internal.stores.ContextLifecycle;
+import dev.reknit.spring.internal.stores.TestStores;
 import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.annotation.AnnotatedGenericBeanDefinition;

@@ -10,6 +10,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
+import dev.reknit.spring.internal.settings.ApplicationClasses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -158,6 +159,4 @@ final class WeavingCheck implements SmartInitializingSingleton {
                 || (!Modifier.isAbstract(method.getModifiers())
                         && OF_STATE.stream().anyMatch(each -> declared.annotation(each) != null));
     }
-
-
 }

@@ -2,6 +2,8 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.spring.internal.settings.ApplicationClasses;
+import dev.reknit.spring.internal.settings.RuntimeKeys;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

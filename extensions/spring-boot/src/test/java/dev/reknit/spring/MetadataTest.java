@@ -11,6 +11,7 @@ import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.view.Json;
 import dev.reknit.spring.internal.NamedConfiguration;
+import dev.reknit.spring.internal.settings.RuntimeKeys;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;

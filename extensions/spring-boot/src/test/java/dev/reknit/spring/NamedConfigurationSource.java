@@ -14,6 +14,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.spring.internal.settings.RuntimeKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.annotation.Annotation;

@@ -660,6 +660,10 @@ class ArchitectureTest {
     @Test
     void packages_haveNoCycles() {
         slices().matching("dev.reknit.weaver.(*)..").should().beFreeOfCycles().check(HOUSE);
+        slices().matching("dev.reknit.spring.internal.(*)..")
+                .should()
+                .beFreeOfCycles()
+                .check(HOUSE);
         slices().matching("dev.reknit.agent.(*)..").should().beFreeOfCycles().check(HOUSE);
     }
 

@@ -1,0 +1,69 @@
+package dev.reknit.spring.internal.http;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.web.reactive.function.client.ClientRequest;
+
+/**
+ * What the filters of a {@code WebClient} have made of a request in its first attempt. Only that attempt runs on the
+ * caller's thread. In a retry, a filter that reads a {@code ThreadLocal} may omit the tenant or name another one, and
+ * nothing but a declaration distinguishes that from a new token.
+ *
+ * @param hasReplacedBody whether a filter has replaced the body, which cannot be compared before it is sent
+ */
+record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
+    /** The request attribute with the host and port that a load balancer has replaced. */
+    private static final String SERVICE = FirstRequest.class.getName() + ".service";
+
+    /** Notes the server of a request that is about to pass a load balancer. */
+    static ClientRequest withService(ClientRequest request) {
+        return ClientRequest.from(request).attribute(SERVICE, server(request)).build();
+    }
+
+    /** Adds the headers and cookies that a retry lacks, unless it goes to another server. */
+    ClientRequest complete(ClientRequest retry) {
+        if (!server(retry).equals(server(request))) {
+            return retry;
+        }
+        return ClientRequest.from(retry)
+                .headers(headers -> request.headers().forEach(headers::putIfAbsent))
+                .cookies(cookies -> request.cookies().forEach(cookies::putIfAbsent))
+                .build();
+    }
+
+    /**
+     * Returns the name of a part in which a retry differs; null if there is none.
+     *
+     * @param renewed the parts that may differ, in a set that ignores case
+     */
+    @Nullable
+    String difference(ClientRequest retry, boolean replacesBody, Set<String> renewed) {
+        if ((hasReplacedBody || replacesBody) && !renewed.contains(":body")) {
+            return ":body";
+        }
+        Map<String, Object> before = parts(request);
+        Map<String, Object> now = parts(retry);
+        return Stream.concat(before.keySet().stream(), now.keySet().stream())
+                .filter(each -> !renewed.contains(each) && !Objects.equals(before.get(each), now.get(each)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Map<String, Object> parts(ClientRequest request) {
+        Map<String, Object> parts = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        request.headers().forEach(parts::put);
+        parts.merge(HttpHeaders.COOKIE, Map.copyOf(request.cookies()), Map::entry);
+        parts.put(":authority", server(request));
+        parts.put(":path", request.url().getRawPath() + "?" + request.url().getRawQuery());
+        return parts;
+    }
+
+    private static Object server(ClientRequest request) {
+        return request.attribute(SERVICE).orElse(String.valueOf(request.url().getRawAuthority()));
+    }
+}

@@ -1,0 +1,279 @@
+package dev.reknit.spring.internal.http;
+
+import dev.reknit.Verdict;
+import dev.reknit.runtime.Environment;
+import dev.reknit.spring.SpringCode;
+import dev.reknit.spring.internal.settings.HttpSettings;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
+import org.springframework.web.reactive.function.BodyInserters;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.WebClientRequestException;
+import org.springframework.web.reactive.function.client.support.ClientResponseWrapper;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
+
+/**
+ * One subscription to a request of a {@code WebClient}. Thread-safe.
+ *
+ * <p>Whether a body is a stream becomes known only within an attempt. The guard's call then ends, so that neither its
+ * time limits nor its retries apply, and the exchange continues under a watch for silence.
+ *
+ * <p>A response is either delivered or released, and only by this class. If retries are compared with the
+ * {@link FirstRequest}, a failed response stays open until the next request is sent, because the caller gets it if
+ * that request is withheld.
+ */
+final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>> {
+    private static final String ON_DROPPED = "reactor.onErrorDropped.local";
+
+    /** How long an unwanted body is read to keep its connection, which is closed after that. */
+    private static final Duration DRAIN = Duration.ofSeconds(1);
+
+    private final ClientRequest request;
+    private final ExchangeFunction next;
+    private final ContextView context;
+    private final RecordedBody body;
+    private final boolean compares;
+    private final Environment environment = Environment.current();
+    private volatile @Nullable Pass latest;
+    private volatile @Nullable FirstRequest first;
+    private volatile boolean withheld;
+    private volatile boolean ended;
+
+    GuardedExchange(HttpCall call, ClientRequest request, ExchangeFunction next, ContextView context) {
+        super(call);
+        this.request = request;
+        this.next = next;
+        this.context = context;
+        this.body = new RecordedBody(request.body());
+        this.compares = !call.guard.renewedHeaders().contains(HttpSettings.ANY_HEADER);
+    }
+
+    Mono<ClientResponse> start() {
+        return Mono.fromFuture(call.guard.guard().stage(call.server, this).toCompletableFuture())
+                .onErrorResume(failure ->
+                        call.isReported(failure) ? Mono.just(HttpCall.NO_RESPONSE) : Mono.error(wrap(failure)))
+                .flatMap(this::deliver)
+                .doOnError(failure -> end())
+                .doOnCancel(this::end);
+    }
+
+    private Mono<ClientResponse> deliver(Object result) {
+        Pass pass = latest;
+        if (pass == null) {
+            return Mono.empty();
+        }
+        // If a cancellation has taken the response, an empty result would be logged as an error.
+        Mono<ClientResponse> response = Mono.defer(() -> Mono.justOrEmpty(pass.unclaimed.getAndSet(null)))
+                .switchIfEmpty(Mono.defer(() -> ended ? Mono.never() : Mono.empty()));
+        if (result instanceof PublisherWatch upload) {
+            return upload.limit(Mono.fromFuture(pass.answered), this::wrap).then(response);
+        }
+        Throwable thrown = call.thrown();
+        if (thrown != null) {
+            latest = pass.previous; // A filter's exception may carry its response, which therefore stays open.
+            return Mono.error(thrown);
+        }
+        return response;
+    }
+
+    private void end() {
+        ended = true;
+        for (Pass each = latest; each != null; each = each.previous) {
+            each.discard();
+        }
+    }
+
+    private Throwable wrap(Throwable failure) {
+        return new WebClientRequestException(failure, request.method(), request.url(), request.headers());
+    }
+
+    @Override
+    public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
+        Pass pass = latest;
+        if (compares && (withheld || pass == null || pass.sent.get() != 1)) {
+            return "the filters may not produce the same request on another thread";
+        }
+        if (pass != null && failure != null) {
+            pass.judged = failure; // That of a timeout is not the attempt's own.
+        }
+        return super.requestRetry(verdict, failure);
+    }
+
+    @Override
+    public CompletableFuture<Object> make() {
+        Throwable before = call.thrown();
+        Pass pass = new Pass(latest);
+        latest = pass;
+        if (body.isSpent()) {
+            // The body's source had not delivered when the last attempt ended, and may not do so twice.
+            pass.report(pass.attempt.failed(before != null ? before : wrap(call.silent(call.guard.timeoutNanos()))));
+        } else {
+            pass.begin();
+        }
+        // A cancellation may have missed this pass, or have come before its subscription.
+        if (ended || pass.discarded) {
+            pass.discard();
+        }
+        return pass.outcome;
+    }
+
+    /** One attempt's pass through the filters. */
+    final class Pass {
+        final HttpCall.Attempt attempt = call.begin();
+
+        /** For the policies. A subclass, because the runtime would cancel only a copy of a plain future. */
+        private final CompletableFuture<Object> outcome = new CompletableFuture<>() {};
+
+        /** Completes when the filters have returned, which for an upload is after the outcome. */
+        private final CompletableFuture<Boolean> answered = new CompletableFuture<>();
+
+        private final AtomicReference<@Nullable ClientResponse> unclaimed = new AtomicReference<>();
+        private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
+        private final AtomicInteger sent = new AtomicInteger();
+        private final ClientRequest copy;
+
+        /** The pass before this one, until it is discarded. */
+        private volatile @Nullable Pass previous;
+
+        /** The result or failure that the policies have seen. */
+        private volatile Object judged = HttpCall.NO_RESPONSE;
+
+        private volatile boolean discarded;
+
+        private Pass(@Nullable Pass previous) {
+            this.previous = previous;
+            ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
+            if (!request.body().equals(BodyInserters.empty())) {
+                PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
+                builder.body(body.inserter(upload, () -> outcome.complete(upload)));
+            }
+            copy = builder.build();
+        }
+
+        private void begin() {
+            if (!compares) {
+                discardPrevious();
+            }
+            var unused = Mono.defer(() -> next.exchange(copy))
+                    .doOnSubscribe(subscription::set)
+                    .contextWrite(Context.of(context).put(ON_DROPPED, (Consumer<Throwable>) this::dropped))
+                    .toFuture()
+                    .whenComplete(this::returned);
+            var unusedToo = outcome.whenComplete((result, failure) -> {
+                if (outcome.isCancelled()) {
+                    discard();
+                }
+            });
+        }
+
+        /** Sends a request that has passed all filters, unless it is a retry that may be for another tenant. */
+        Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction client) {
+            if (sent.getAndIncrement() > 0) {
+                return client.exchange(filtered);
+            }
+            boolean replacesBody = !filtered.body().equals(copy.body());
+            FirstRequest original = first;
+            if (original == null) {
+                first = new FirstRequest(filtered, replacesBody);
+                return client.exchange(filtered);
+            }
+            ClientRequest retry = original.complete(filtered);
+            Pass before = previous;
+            String difference =
+                    before == null ? null : original.difference(retry, replacesBody, call.guard.renewedHeaders());
+            if (before != null && difference != null) {
+                environment.publish(SpringCode.SPRING_RETRY_DIFFERS.with(call.server, difference));
+                withhold(before);
+                return Mono.never(); // A filter could answer an error with yet another request.
+            }
+            discardPrevious();
+            return client.exchange(retry);
+        }
+
+        /** Ends the call with the outcome of an earlier pass. */
+        private void withhold(Pass before) {
+            withheld = true;
+            latest = before;
+            before.attempt.restore();
+            discard();
+            report(before.judged);
+        }
+
+        private void returned(@Nullable ClientResponse response, @Nullable Throwable thrown) {
+            Object seen = thrown != null ? attempt.failed(thrown) : response != null ? response : HttpCall.NO_RESPONSE;
+            unclaimed.set(seen instanceof ClientResponse open ? open : null);
+            Pass before = previous;
+            if (discarded) {
+                discard();
+            } else if (before != null) {
+                withhold(before); // A filter has failed or answered by itself, perhaps for lack of the tenant.
+            } else {
+                boolean unused = thrown == null ? answered.complete(true) : answered.completeExceptionally(thrown);
+                report(seen instanceof ClientResponse open ? new Unreleased(open) : seen);
+            }
+        }
+
+        private void report(Object seen) {
+            judged = seen;
+            if (seen instanceof Throwable failure) {
+                outcome.completeExceptionally(failure);
+            } else {
+                outcome.complete(seen);
+            }
+        }
+
+        private void discardPrevious() {
+            Pass before = previous;
+            previous = null;
+            if (before != null) {
+                before.discard();
+            }
+        }
+
+        /** Frees the connection. After the delivery, the connector does so on cancellation if the body is unread. */
+        private void discard() {
+            discarded = true;
+            ClientResponse response = unclaimed.getAndSet(null);
+            Subscription running = subscription.getAndSet(null);
+            if (response != null) {
+                // The release fails if a filter or the connector has already consumed the body.
+                var unused = response.releaseBody()
+                        .timeout(DRAIN)
+                        .contextWrite(Context.of(ON_DROPPED, (Consumer<Throwable>) failure -> {}))
+                        .toFuture();
+            } else if (running != null) {
+                running.cancel();
+            }
+        }
+
+        /** The JDK's connector fails after it is cancelled, which Reactor would log as an error at each timeout. */
+        private void dropped(Throwable failure) {
+            if (!(failure.getCause() instanceof CancellationException)) {
+                Operators.onErrorDropped(failure, Context.of(context));
+            }
+        }
+    }
+
+    /** A response that the policies can classify, but not release. */
+    private static final class Unreleased extends ClientResponseWrapper {
+        Unreleased(ClientResponse response) {
+            super(response);
+        }
+
+        @Override
+        public Mono<Void> releaseBody() {
+            return Mono.empty();
+        }
+    }
+}
