@@ -157,6 +157,8 @@ final class WeavingCheck implements SmartInitializingSingleton {
         Declared declared = Declared.of(method);
         return (declared.isGuarded() && !declared.isWoven())
                 || (!Modifier.isAbstract(method.getModifiers())
-                        && OF_STATE.stream().anyMatch(each -> declared.annotation(each) != null));
+                        && OF_STATE.stream()
+                                .anyMatch(each ->
+                                        declared.mentions(each.getSimpleName()) && declared.annotation(each) != null));
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.Key;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -216,7 +217,8 @@ public final class Declared {
      * Returns whether any place has one of Reknit's annotations, given by its simple name. If not, the annotation
      * cannot apply, and the caller need not load its class.
      */
-    boolean mentions(String simpleName) {
+    @Internal
+    public boolean mentions(String simpleName) {
         Set<String> names = mentioned;
         if (names == null) {
             names = findMentioned();

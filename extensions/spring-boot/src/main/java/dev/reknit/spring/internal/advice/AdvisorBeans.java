@@ -31,9 +31,18 @@ final class AdvisorBeans {
         }
     }
 
-    /** Returns the advisors that exist by now. */
+    /** Returns the advisors that exist by now, which takes a pass over the names of all beans. */
     Stream<Advisor> stream() {
-        int count = countBeans(beans);
+        return withBeanCount(countBeans(beans));
+    }
+
+    /** Returns the advisors without looking for new registrations, which Spring's auto-proxy creator ignores too. */
+    Stream<Advisor> known() {
+        Search search = latest;
+        return search == null ? stream() : withBeanCount(search.beanCount);
+    }
+
+    private Stream<Advisor> withBeanCount(int count) {
         Search search = latest;
         if (search == null || search.beanCount != count) {
             String[] names = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Advisor.class, false, false);

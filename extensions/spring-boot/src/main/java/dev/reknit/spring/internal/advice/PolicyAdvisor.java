@@ -240,7 +240,7 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
                             && pointcut.getMethodMatcher().matches(called, target))) {
                 return false;
             }
-            List<Advice> others = (ofProxy == null ? advisors.stream() : ofProxy.stream())
+            List<Advice> others = (ofProxy == null ? advisors.known() : ofProxy.stream())
                     .filter(each -> each instanceof PointcutAdvisor advisor
                             && !(advisor.getPointcut() instanceof Guarded)
                             && advisor.getPointcut().getClassFilter().matches(target)

@@ -123,13 +123,23 @@ final class TransactionalCalls implements ContainerTransactions {
         if (!ApplicationClasses.isOfApplication(type)) {
             return;
         }
-        if (!examined.contains(type) && (examine(type) || initialized)) {
+        if (!examined.contains(type) && (!mayHavePolicies(type) || examine(type) || initialized)) {
             examined.add(type);
         }
         if (singleton) {
             singletons.add(bean);
         } else {
             scoped.add(type);
+        }
+    }
+
+    private static boolean mayHavePolicies(Class<?> type) {
+        try {
+            return Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                    .anyMatch(each -> each.getDeclaringClass() != Object.class
+                            && Declared.of(each).isGuarded());
+        } catch (RuntimeException | LinkageError missingOptionalType) {
+            return true;
         }
     }
 
