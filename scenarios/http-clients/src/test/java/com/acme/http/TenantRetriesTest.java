@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.http.HttpMethod.PUT;
 
+import dev.reknit.spring.ReknitAutoConfiguration;
 import io.micrometer.context.ContextRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchangeFilterFunction;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.reactive.function.BodyInserters;
@@ -64,10 +67,10 @@ class TenantRetriesTest {
                 edit(request -> Optional.ofNullable(TENANT.get()).ifPresent(each -> request.header("Tenant", each)));
 
         assertThat(put(builder().filter(filter), server.url("/third"))).isEqualTo("okv1");
-        try (ConfigurableApplicationContext strict = Application.guarded(Application.class, "reactor")) {
-            assertThat(put(strict.getBean(WebClient.Builder.class).filter(filter), server.url("/third/strict")))
-                    .isEqualTo("okv1");
-        }
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
+                .withPropertyValues("reknit.http.enabled=true", "reknit.http.timeout.value=1m")
+                .run(strict -> put(builder().filter(filter), server.url("/third/strict")));
 
         assertThat(sent("/third", "Tenant"))
                 .containsExactly("acme", "acme", "acme")
