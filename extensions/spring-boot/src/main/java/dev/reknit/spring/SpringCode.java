@@ -98,7 +98,7 @@ public enum SpringCode implements Condition {
             "class field",
             "upgrade Reknit"),
     SPRING_RETRY_DIFFERS(
-            "retry",
+            "config",
             WARN,
             "retry not sent, the filters of a WebClient have produced another request",
             "server part",
