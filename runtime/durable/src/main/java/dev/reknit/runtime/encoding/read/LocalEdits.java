@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
+import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -89,6 +90,13 @@ public final class LocalEdits {
             return Edit.LOCAL;
         }
         return isWritten && (earlier == null || !earlier.isEqual(number, part)) ? Edit.CONFLICT : Edit.NONE;
+    }
+
+    /** Returns the edited fields of a conflicting part if they can be merged with its new record; otherwise null. */
+    @Nullable
+    Map<Field, @Nullable Object> mergeableFields(long number, Object part, LiveComparison later) {
+        LiveComparison earlier = mayKeep ? base() : null;
+        return earlier == null ? null : later.ownFields(earlier, number, part);
     }
 
     /** A barrier reports a write only after it has happened, and misses one by reflection. */
