@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class AttemptMark {
     private static volatile boolean used;
 
-    /** The number of rollback conflicts in this process. */
-    private static volatile long conflicts;
+    /** The number of rollback conflicts in this process. An int, which keeps the marks of each retry small. */
+    private static volatile int conflicts;
 
     /** The mark of the call's first attempt, which holds the fields that apply to the whole call. */
     private final AttemptMark first;
@@ -47,7 +47,7 @@ public final class AttemptMark {
     private boolean ended;
 
     /** The value of {@link #conflicts} when the call began. */
-    private long conflictsBefore;
+    private int conflictsBefore;
 
     /** Whether a rollback within any attempt has kept changes. */
     private boolean hasConflict;
@@ -178,13 +178,14 @@ public final class AttemptMark {
     // ---- rollback conflicts
 
     /** Returns the number of rollback conflicts so far. After the first, idempotent calls maintain marks too. */
-    public static long conflicts() {
+    public static int conflicts() {
         return conflicts;
     }
 
     /** Counts a rollback conflict, and returns its number. */
-    public static synchronized long countConflict() {
-        return ++conflicts;
+    public static synchronized int countConflict() {
+        conflicts = Math.min(conflicts, Integer.MAX_VALUE - 1) + 1;
+        return conflicts;
     }
 
     /** Records a rollback conflict in the call of this mark, which must be shared, and in all enclosing calls. */
@@ -204,7 +205,7 @@ public final class AttemptMark {
         }
     }
 
-    long conflictsBefore() {
+    int conflictsBefore() {
         return first.conflictsBefore;
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallMarks {
     /** Stands for a first attempt without a mark. If its call may be repeated, it began before the first conflict. */
-    private static final long UNMARKED = -1;
+    private static final int UNMARKED = -1;
 
     /** The name of the call's method. */
     private final String name;
@@ -26,9 +26,9 @@ public final class CallMarks {
     private boolean isCounted;
 
     /** The number of rollback conflicts in the process when the call began, or {@link #UNMARKED}. */
-    private long conflictsBefore;
+    private int conflictsBefore;
 
-    private CallMarks(String name, @Nullable AttemptMark attempt, boolean isCounted, long conflictsBefore) {
+    private CallMarks(String name, @Nullable AttemptMark attempt, boolean isCounted, int conflictsBefore) {
         this.conflictsBefore = conflictsBefore;
         this.name = name;
         this.attempt = attempt;
