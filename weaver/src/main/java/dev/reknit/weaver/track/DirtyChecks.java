@@ -115,7 +115,7 @@ final class DirtyChecks extends Operands {
             // Tells the rollbacks of other threads that the field is not theirs to restore.
             BarrierEmitter.copyTargetToTop(mv, Type.getType(descriptor).getSize());
             mv.visitLdcInsn(declaring.bitOf(logged));
-            callGenerated(declaring, owner, Names.PLAIN, "I");
+            callGenerated(declaring, owner, Names.WROTE, "I");
         }
         putAndKeep(owner, name, descriptor);
         boolean isCopiedField = logged == null;

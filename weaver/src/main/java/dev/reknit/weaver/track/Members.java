@@ -72,7 +72,6 @@ final class Members {
             writeTouchOfAnyField("");
             writeTouchOfAnyField(Names.LOG_DESCRIPTOR);
             writePlain();
-            writeStampAfterUndo();
         }
     }
 
@@ -98,8 +97,10 @@ final class Members {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         if (tracked.hasNonFinalLoggedField()) {
             code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitMethodInsn(Opcodes.INVOKESPECIAL, owner, Names.BIRTH, "()J", false);
+            load(code, Names.OWN, bits);
             code.visitVarInsn(Opcodes.ALOAD, 4);
-            callStatic(code, owner, Names.STAMP, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")J");
+            callStatic(code, Names.FIELD_WRITERS, "undoing", "(JI" + Names.LOG_DESCRIPTOR + ")J");
         } else {
             code.visitVarInsn(Opcodes.LLOAD, 2);
         }
@@ -155,17 +156,6 @@ final class Members {
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
     }
 
-    /** Generates {@code return FieldWriters.undoing(self.stamp, self.own, log);}. */
-    private void writeStampAfterUndo() {
-        MethodVisitor code = beginMethod(
-                Opcodes.ACC_PRIVATE | CALLED_BY_NEST, Names.STAMP, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")J");
-        loadStamp(code);
-        load(code, Names.OWN, bits);
-        code.visitVarInsn(Opcodes.ALOAD, 1);
-        callStatic(code, Names.FIELD_WRITERS, "undoing", "(JI" + Names.LOG_DESCRIPTOR + ")J");
-        endMethod(code, Opcodes.LRETURN, 4, 2);
-    }
-
     /** Generates the method that passes the value of each field that may hold an untracked object to the undo log. */
     private void writeReach() {
         String descriptor = "(" + Names.LOG_DESCRIPTOR + ")V";
@@ -187,7 +177,7 @@ final class Members {
     }
 
     private void writeBirthGetter() {
-        MethodVisitor code = beginMethod(CALLED_BY_LOG, Marks.PREFIX + "birth", "()J");
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.BIRTH, "()J");
         loadStamp(code);
         endMethod(code, Opcodes.LRETURN, 2, 1);
     }
@@ -350,7 +340,7 @@ final class Members {
         setBitAndEnd(code, Names.OWN, done);
     }
 
-    /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, bit, log); else plain(self, bit);}. */
+    /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, bit, log); else wrote(self, bit);}. */
     private void writeTouchWithoutLog() {
         MethodVisitor code = beginBarrier(Names.TOUCH, "I");
         Label outside = new Label();
@@ -363,7 +353,7 @@ final class Members {
         code.visitLabel(outside);
         code.visitFrame(Opcodes.F_FULL, 0, null, 3, new Object[] {owner, Opcodes.INTEGER, Names.LOG});
         code.visitInsn(Opcodes.POP);
-        callStatic(code, owner, Names.PLAIN, "(" + ownerDescriptor + "I)V");
+        callStatic(code, owner, Names.WROTE, "(" + ownerDescriptor + "I)V");
         endMethod(code, Opcodes.RETURN, 4, 2);
     }
 
@@ -383,7 +373,7 @@ final class Members {
      * self.plain |= bit; }}.
      */
     private void writePlain() {
-        MethodVisitor code = beginBarrier(Names.PLAIN, "I");
+        MethodVisitor code = beginBarrier(Names.WROTE, "I");
         Label done = new Label();
         code.visitJumpInsn(Opcodes.IFNULL, done);
         load(code, Names.PLAIN, bits);

@@ -50,7 +50,10 @@ final class Names {
     /** The field that tells in which scope the object's fields were last logged. */
     static final String STAMP = Marks.PREFIX + "stamp";
 
-    // The fields that FieldWriters describes. The second name is also that of the barrier outside of scopes.
+    /** The getter of that field, which holds the birth of a new object. */
+    static final String BIRTH = Marks.PREFIX + "birth";
+
+    // The fields that FieldWriters describes.
     static final String OWN = Marks.PREFIX + "own";
     static final String PLAIN = Marks.PREFIX + "plain";
     static final String PLAIN_WRITER = Marks.PREFIX + "writer";
@@ -81,7 +84,7 @@ final class Names {
     static final String BORN = Marks.PREFIX + "born";
     /** The static method that notifies the keeper when a field that may lead to an untracked object is read. */
     static final String MET = Marks.PREFIX + "met";
-    /** The static method that notifies the keeper of a write, if the object's mark is watched. */
+    /** The static methods that report an unlogged write: one to the keeper, and one to other threads' rollbacks. */
     static final String WROTE = Marks.PREFIX + "wrote";
 
     /** The methods that write the non-final fields: one to the undo log, and one to a store. */
