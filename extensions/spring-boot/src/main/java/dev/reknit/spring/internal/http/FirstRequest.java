@@ -25,9 +25,14 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
         return ClientRequest.from(request).attribute(SERVICE, server(request)).build();
     }
 
-    /** Adds the headers and cookies that a retry lacks, unless it goes to another server. */
+    /**
+     * Adds the headers and cookies that a retry lacks, if it has the same server, method and path. Otherwise, either
+     * request may be a filter's own, such as one for a token.
+     */
     ClientRequest complete(ClientRequest retry) {
-        if (!server(retry).equals(server(request))) {
+        if (!server(retry).equals(server(request))
+                || !retry.method().equals(request.method())
+                || !Objects.equals(retry.url().getRawPath(), request.url().getRawPath())) {
             return retry;
         }
         return ClientRequest.from(retry)
