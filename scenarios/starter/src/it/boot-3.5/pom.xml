@@ -29,20 +29,7 @@
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-maven-plugin</artifactId>
                 <version>@project.version@</version>
-                <executions>
-                    <execution>
-                        <phase>compile</phase>
-                        <goals>
-                            <goal>weave</goal>
-                        </goals>
-                    </execution>
-                    <execution>
-                        <id>late</id> <!-- for Kotlin and other compilers that run after javac -->
-                        <goals>
-                            <goal>weave</goal>
-                        </goals>
-                    </execution>
-                </executions>
+                <extensions>true</extensions>
             </plugin>
             <plugin>
                 <groupId>org.springframework.boot</groupId>

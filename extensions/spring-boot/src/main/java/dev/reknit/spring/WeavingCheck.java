@@ -39,20 +39,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
                     <groupId>dev.reknit</groupId>
                     <artifactId>reknit-maven-plugin</artifactId>
                     <version>%s</version>
-                    <executions>
-                        <execution>
-                            <phase>compile</phase>
-                            <goals>
-                                <goal>weave</goal>
-                            </goals>
-                        </execution>
-                        <execution>
-                            <id>late</id>
-                            <goals>
-                                <goal>weave</goal>
-                            </goals>
-                        </execution>
-                    </executions>
+                    <extensions>true</extensions>
                 </plugin>
 
             """.formatted(Objects.requireNonNullElse(
