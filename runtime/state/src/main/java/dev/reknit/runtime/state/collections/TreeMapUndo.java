@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state.collections;
 
-
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
