@@ -113,8 +113,7 @@ public final class FieldWriters {
         foreign = reset != null && position < reset.position ? reset.fields : 0;
         own = 0;
         isInspecting = inspects;
-        // A stamp of another thread is not restored, because that thread's log entry may no longer exist.
-        object.reknit$undo(level, log.epochs().isOwn(loggedStamp) ? loggedStamp : 0, log);
+        FieldsUndo.undo(object, level, loggedStamp, log);
         return (own & foreign) == 0 ? null : object;
     }
 

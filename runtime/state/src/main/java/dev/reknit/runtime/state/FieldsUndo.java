@@ -25,6 +25,12 @@ final class FieldsUndo extends Undo {
         }
     }
 
+    /** Has an object take the values of its entry. */
+    static void undo(Tracked object, int level, long stamp, UndoLog log) {
+        // A stamp of another thread is not restored, because that thread's log entry may no longer exist.
+        object.reknit$undo(level, log.epochs().isOwn(stamp) ? stamp : 0, log);
+    }
+
     @Override
     protected Object location(UndoLog log) {
         log.takeNumber(); // The stamp, which follows the level.
