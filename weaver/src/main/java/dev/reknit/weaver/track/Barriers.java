@@ -364,7 +364,9 @@ final class Barriers extends Operands {
             emit.usingTransients(); // Like a transient field, these keep their values through a rollback.
         }
         UseRule use = touchRules.useOf(opcode, owner, name, descriptor);
-        use = use != null && hasRoomForUse() ? use : null;
+        // A bridge stays one call: CGLIB would take the call of its scoped copy for the bridge's target.
+        boolean isBridge = (body.access() & Opcodes.ACC_BRIDGE) != 0;
+        use = use != null && !isBridge && hasRoomForUse() ? use : null;
         if (use != null) {
             emit.uses.before(use, opcode, owner, name, descriptor);
         }
