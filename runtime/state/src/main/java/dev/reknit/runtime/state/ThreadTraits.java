@@ -9,7 +9,6 @@ import java.lang.reflect.Modifier;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Vector;
 
 /**
@@ -63,8 +62,7 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
                 || type.getName().equals("java.util.Collections$SetFromMap")
                 || Vector.class.isAssignableFrom(type)
                 || Hashtable.class.isAssignableFrom(type)
-                || type == StringBuffer.class
-                || type == Random.class;
+                || type == StringBuffer.class;
         return new ThreadTraits(true, isConcurrent, false, false, false);
     }
 
