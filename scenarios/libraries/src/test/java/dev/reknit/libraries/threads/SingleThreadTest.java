@@ -35,7 +35,7 @@ class SingleThreadTest {
     @BeforeAll
     static void build(@TempDir Path folder) throws IOException {
         String filter = System.getProperty("reknit.classes", "");
-        int count = Application.SLOW || !filter.isEmpty() ? 160 : 30;
+        int count = 160; // The checksums were recorded with all classes in one program.
         application = new Application(folder, "library");
         StringBuilder runs = new StringBuilder();
         for (int seed = 0; seed < count; seed++) {
