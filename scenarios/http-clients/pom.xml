@@ -14,7 +14,9 @@
     <properties>
         <spring-cloud.version>2026.0.0</spring-cloud.version>
         <!-- The tests upload more than the heap. -->
-        <argLine>-Xmx128m -Dsun.net.httpserver.nodelay=true</argLine>
+        <argLine>-Xmx128m -XX:+ExitOnOutOfMemoryError -Dsun.net.httpserver.nodelay=true</argLine>
+        <!-- The differential test needs most of that heap for itself. -->
+        <reuseForks>false</reuseForks>
     </properties>
 
     <dependencyManagement>
