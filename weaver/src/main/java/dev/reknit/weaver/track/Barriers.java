@@ -55,7 +55,11 @@ final class Barriers extends Operands {
     private final Set<Label> catchBlocks = new HashSet<>();
     private boolean beginsCatchBlock;
     private int uses;
+    private int stores;
     private boolean omitsUses;
+
+    /** Whether local variable 0 still holds {@code this}. A bytecode optimizer may reuse it. */
+    private boolean keepsReceiver = true;
 
     /**
      * The method that gets barriers.
@@ -170,6 +174,8 @@ final class Barriers extends Operands {
     @Override
     public void visitFrame(int kind, int localCount, Object[] locals, int stackCount, Object[] stack) {
         super.visitFrame(kind, localCount, locals, stackCount, stack);
+        keepsReceiver &= kind != Opcodes.F_NEW
+                || (localCount > 0 && openFields.type().name().equals(locals[0]));
         if (beginsCatchBlock) {
             emit.uses.caught();
         }
@@ -290,9 +296,19 @@ final class Barriers extends Operands {
     @Override
     public void visitInsn(int opcode) {
         switch (opcode) {
-            case Opcodes.IASTORE, Opcodes.FASTORE, Opcodes.AASTORE, Opcodes.BASTORE, Opcodes.CASTORE, Opcodes.SASTORE ->
-                beforeElementWrite(/* valueSlots= */ 1);
-            case Opcodes.LASTORE, Opcodes.DASTORE -> beforeElementWrite(/* valueSlots= */ 2);
+            case Opcodes.IASTORE,
+                    Opcodes.FASTORE,
+                    Opcodes.AASTORE,
+                    Opcodes.BASTORE,
+                    Opcodes.CASTORE,
+                    Opcodes.SASTORE -> {
+                writeElement(opcode, /* valueSlots= */ 1);
+                return;
+            }
+            case Opcodes.LASTORE, Opcodes.DASTORE -> {
+                writeElement(opcode, /* valueSlots= */ 2);
+                return;
+            }
             case Opcodes.ARETURN -> {
                 saveReturnedArray();
                 if (reportsUsesInScope() && !Escapes.isValue(Type.getReturnType(body.descriptor()))) {
@@ -307,11 +323,27 @@ final class Barriers extends Operands {
         }
     }
 
-    private void beforeElementWrite(int valueSlots) {
-        Kind array = operand(valueSlots + 1); // below the value and the index
-        if (!isNew(array)) {
+    private void writeElement(int opcode, int valueSlots) {
+        boolean isLogged = !isNew(operand(valueSlots + 1)); // The array is below the value and the index.
+        if (isLogged) {
             emit.beforeElementWrite(valueSlots);
         }
+        super.visitInsn(opcode);
+        TrackedClass self = nest.find(openFields.type().name());
+        if (isLogged
+                && keepsReceiver
+                && body.log() > 0
+                && self != null
+                && self.hasArrayField()
+                && stores++ < MAX_USES) {
+            Members.callTurn(mv, self.name(), body.log());
+        }
+    }
+
+    @Override
+    public void visitVarInsn(int opcode, int local) {
+        keepsReceiver &= local != 0 || opcode == Opcodes.ALOAD;
+        super.visitVarInsn(opcode, local);
     }
 
     /** Saves an array that escapes as the result of a method which code outside the nest may call. */

@@ -73,6 +73,10 @@ final class Members {
             writeTouchOfAnyField(Names.LOG_DESCRIPTOR);
             writePlain();
         }
+        if (tracked.hasArrayField()) {
+            addField(HIDDEN_FIELD, Names.TURN, "J", null);
+            writeTurn();
+        }
     }
 
     private static String names(List<FieldModel> fields) {
@@ -387,6 +391,37 @@ final class Members {
         callStatic(code, Names.FIELD_WRITERS, "writer", "(I)I");
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.PLAIN_WRITER, "I");
         setBitAndEnd(code, Names.PLAIN, done);
+    }
+
+    /** Generates {@code long next = ArrayLog.stored(self, self.turn, log); if (next != self.turn) self.turn = next;}. */
+    private void writeTurn() {
+        MethodVisitor code = beginBarrier(Names.TURN, Names.LOG_DESCRIPTOR);
+        Label done = new Label();
+        load(code, Names.TURN, "J");
+        code.visitVarInsn(Opcodes.ALOAD, 1);
+        callStatic(code, Names.ARRAYS, "stored", "(Ljava/lang/Object;J" + Names.LOG_DESCRIPTOR + ")J");
+        code.visitInsn(Opcodes.DUP2);
+        code.visitVarInsn(Opcodes.LSTORE, 2);
+        load(code, Names.TURN, "J");
+        code.visitInsn(Opcodes.LCMP);
+        code.visitJumpInsn(Opcodes.IFEQ, done);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitVarInsn(Opcodes.LLOAD, 2);
+        code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.TURN, "J");
+        code.visitLabel(done);
+        code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        endMethod(code, Opcodes.RETURN, 4, 4);
+    }
+
+    /** Calls that method for the receiver. {@code log} is the local variable of the undo log; negative outside of calls. */
+    static void callTurn(MethodVisitor code, String owner, int log) {
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        if (log < 0) {
+            code.visitInsn(Opcodes.ACONST_NULL);
+        } else {
+            code.visitVarInsn(Opcodes.ALOAD, log);
+        }
+        callStatic(code, owner, Names.TURN, "(L" + owner + ";" + Names.LOG_DESCRIPTOR + ")V");
     }
 
     /** Begins a static method whose first parameter is the object, and loads that. */

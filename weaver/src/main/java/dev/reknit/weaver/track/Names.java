@@ -58,6 +58,9 @@ final class Names {
     static final String PLAIN = Marks.PREFIX + "plain";
     static final String PLAIN_WRITER = Marks.PREFIX + "writer";
 
+    /** The field and the method by which an object shows that another thread has written its arrays. */
+    static final String TURN = Marks.PREFIX + "turn";
+
     // The constants that mark a class with use barriers, one that takes locks, and one that opens scopes.
     static final String USES = Marks.PREFIX + "uses";
     static final String LOCKS = Marks.PREFIX + "locks";

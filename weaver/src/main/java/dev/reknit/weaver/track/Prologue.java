@@ -25,6 +25,7 @@ final class Prologue extends MethodVisitor {
     private final ClassModel type;
     private final MethodModel method;
     private final int line;
+    private final boolean endsTurn;
     private final Label start = new Label();
 
     /** The first label of the original code, at which the ranges of the parameters begin. */
@@ -34,12 +35,14 @@ final class Prologue extends MethodVisitor {
      * Creates the visitor.
      *
      * @param line the method's first line; negative if it is not known
+     * @param endsTurn whether the original body may write to the arrays of its receiver
      */
-    Prologue(MethodVisitor next, ClassModel type, MethodModel method, int line) {
+    Prologue(MethodVisitor next, ClassModel type, MethodModel method, int line, boolean endsTurn) {
         super(OpenedClassReader.ASM_API, next);
         this.type = type;
         this.method = method;
         this.line = line;
+        this.endsTurn = endsTurn;
     }
 
     @Override
@@ -61,6 +64,9 @@ final class Prologue extends MethodVisitor {
         super.visitLabel(body);
         super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
         super.visitInsn(Opcodes.NOP); // separates this frame from a frame at the start of the original code
+        if (endsTurn && !method.isStatic()) {
+            Members.callTurn(mv, type.name(), Barriers.Body.NO_LOG);
+        }
     }
 
     private void callScoped() {

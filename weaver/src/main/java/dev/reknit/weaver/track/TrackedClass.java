@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,11 @@ public record TrackedClass(
                 .filter(each -> !FieldChoice.isPrivate(each))
                 .filter(each -> !each.isFinal() || each.descriptor().startsWith("[") || uncertain.contains(each.name()))
                 .toList();
+    }
+
+    boolean hasArrayField() {
+        return Stream.concat(logged.stream(), copied.stream())
+                .anyMatch(each -> each.descriptor().startsWith("["));
     }
 
     /** Returns the access flags that make a generated method callable by every class that can access a logged field. */

@@ -217,7 +217,8 @@ public final class TrackingRewriter extends ClassVisitor {
         if (slotsWithReceiver >= MAX_ARGUMENTS) {
             throw ClassFileException.tooLarge(name + " has no room for another parameter");
         }
-        return new Prologue(next, type, type.method(name, descriptor).orElseThrow(), found.line());
+        boolean endsTurn = found.writesArrays() && tracked != null && tracked.hasArrayField();
+        return new Prologue(next, type, type.method(name, descriptor).orElseThrow(), found.line(), endsTurn);
     }
 
     /** In a nest with durable state, routes time and randomness through the journal, and reports iteration orders. */

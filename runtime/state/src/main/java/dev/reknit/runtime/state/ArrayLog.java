@@ -54,6 +54,14 @@ public final class ArrayLog {
         log.arrays().wrote(array, index);
     }
 
+    /**
+     * Called by an object with array fields after it has written an element. Outside of calls, it is called only on entry
+     * to such a method. Returns the object's new {@linkplain LastWrites turn}.
+     */
+    public static long stored(Object writer, long turn, @Nullable UndoLog log) {
+        return log == null ? LastWrites.turnAfterWrite(turn) : log.arrays().stored(writer, turn);
+    }
+
     /** Called before {@code System.arraycopy} or a similar method writes to a range. */
     public static void write(@Nullable Object array, int from, int count, UndoLog log) {
         if (array == null || !array.getClass().isArray()) {
@@ -246,7 +254,7 @@ public final class ArrayLog {
         return copy;
     }
 
-    private static long bitsAt(Object array, int index) {
+    static long bitsAt(Object array, int index) {
         if (array instanceof int[] ints) {
             return ints[index];
         }
@@ -271,8 +279,10 @@ public final class ArrayLog {
         return Float.floatToRawIntBits(((float[]) array)[index]);
     }
 
-    private static void setBits(Object array, int index, long bits) {
-        if (array instanceof int[] ints) {
+    static void set(Object array, int index, @Nullable Object reference, long bits) {
+        if (array instanceof @Nullable Object[] references) {
+            references[index] = reference;
+        } else if (array instanceof int[] ints) {
             ints[index] = (int) bits;
         } else if (array instanceof long[] longs) {
             longs[index] = bits;
@@ -323,10 +333,12 @@ public final class ArrayLog {
             Object array = Objects.requireNonNull(log.takeReference());
             long bits = log.takeNumber();
             Object reference = log.takeReference();
-            if (array instanceof @Nullable Object[] references) {
-                references[index] = reference;
-            } else {
-                setBits(array, index, bits);
+            ElementWrites values = log.arrays().values(array);
+            if (values == null || !values.keeps(index, log)) {
+                set(array, index, reference, bits);
+            }
+            if (values != null) {
+                values.restored(index);
             }
         }
 
@@ -351,6 +363,17 @@ public final class ArrayLog {
         protected void undo(UndoLog log) {
             Object array = Objects.requireNonNull(log.takeReference());
             Object copy = Objects.requireNonNull(log.takeReference());
+            ElementWrites values = log.arrays().values(array);
+            if (values != null) {
+                values.mergeInto(copy, log);
+            }
+            restore(array, copy, log);
+            if (values != null) {
+                values.restoredAll();
+            }
+        }
+
+        private static void restore(Object array, Object copy, UndoLog log) {
             BitSet own = log.arrays().writtenElements(array);
             if (own != null && !UseLog.mayHaveWrittenView(log)) {
                 for (int from = own.nextSetBit(0); from >= 0; ) {

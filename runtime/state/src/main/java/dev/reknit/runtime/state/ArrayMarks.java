@@ -54,6 +54,9 @@ final class ArrayMarks {
 
     private @Nullable Written lastWritten;
 
+    /** The values of the array that was written last; null if they are not recorded. */
+    private @Nullable ElementWrites pending;
+
     private int entryCount;
 
     ArrayMarks(UndoLog log) {
@@ -67,6 +70,12 @@ final class ArrayMarks {
 
         /** Whether code without barriers has received the array. */
         boolean isUnknown;
+
+        int count;
+
+        /** Null before the first write, and once the writes are unknown or too many. */
+        @Nullable
+        ElementWrites values;
 
         void add(int index) {
             if (bits != null && index >>> 6 < bits.length) {
@@ -211,6 +220,42 @@ final class ArrayMarks {
                 : Objects.requireNonNull(usages.get(array)).written;
         written.isUnknown |= index < 0;
         written.add(index);
+        if (written.count <= ElementWrites.MAX_WRITES) {
+            beginValue(written, array, index);
+        } else if (pending != null) {
+            pending = null;
+        }
+    }
+
+    private void beginValue(Written written, Object array, int index) {
+        if (written.count++ == 0 && Separation.IS_ON) {
+            written.values = new ElementWrites(array);
+        }
+        if (written.count > ElementWrites.MAX_WRITES || written.isUnknown || index >= Array.getLength(array)) {
+            written.values = null;
+        }
+        if (pending != written.values) { // With G1, each store has a barrier.
+            pending = written.values;
+        }
+        if (pending != null) {
+            pending.writing(index, log.scopeEpoch());
+        }
+    }
+
+    /** Notes the value of the element that a woven object has just written. Returns that object's new turn. */
+    long stored(Object writer, long turn) {
+        if (pending == null) {
+            return LastWrites.turnAfterWrite(turn);
+        }
+        long own = LastWrites.turnAfterLoggedWrite(turn);
+        pending.written(writer, own, log.scopeEpoch());
+        return own;
+    }
+
+    @Nullable
+    ElementWrites values(Object array) {
+        Usage usage = usages.get(array);
+        return usage == null ? null : usage.written.values;
     }
 
     /** Returns the elements that the call has written since it first copied the array; null if it may have written any. */
@@ -304,6 +349,9 @@ final class ArrayMarks {
 
     void clear() {
         forgetLast();
+        if (pending != null) {
+            pending = null;
+        }
         if (!overBudget.isEmpty()) {
             overBudget.clear();
         }

@@ -82,7 +82,12 @@ final class EntryCursor {
         return target() instanceof Marked marked && marked instanceof TrackedCollection ? marked.reknit$birth() : 0;
     }
 
+    long turn() {
+        return undo().turn(firstValue(), lastValue());
+    }
+
     void drop() {
+        log.lastWrites.dropping(log);
         log.drop(log.numbers[endOfNumbers - 1], end);
     }
 

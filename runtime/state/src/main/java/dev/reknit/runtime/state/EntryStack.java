@@ -56,6 +56,7 @@ abstract class EntryStack {
     };
 
     private final LoggedEntries entries = new LoggedEntries(this);
+    final LastWrites lastWrites = new LastWrites();
 
     @Nullable
     Object[] references = NO_REFERENCES;
@@ -147,6 +148,12 @@ abstract class EntryStack {
         return (Undo) Objects.requireNonNull(takeReference());
     }
 
+    /** Positions the cursors on the newest entry, and reads its {@link Undo}. */
+    final Undo undoOfLast() {
+        read(referencesDone, numbersDone);
+        return takeUndo();
+    }
+
     /** Reads the entry's next reference, in reverse order of writing. */
     public final @Nullable Object takeReference() {
         return references[--referenceCursor];
@@ -193,6 +200,7 @@ abstract class EntryStack {
 
     /** Removes all entries. */
     final void clear() {
+        lastWrites.clear();
         // A short log is cleared entry by entry. A long one is filled with nulls, and so is an incomplete last entry.
         int clearedSingly = referencesDone <= MAX_CLEARED_SINGLY ? referencesDone : 0;
         clearAllButUndos(clearedSingly);

@@ -80,7 +80,7 @@ public final class FieldWriters {
         return writer != 0 && writer != thisThread();
     }
 
-    private static int thisThread() {
+    static int thisThread() {
         return (int) Thread.currentThread().getId() & Integer.MAX_VALUE;
     }
 

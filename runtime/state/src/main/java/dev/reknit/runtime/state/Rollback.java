@@ -80,8 +80,8 @@ final class Rollback {
         long start = log.read(log.mark(), log.numbersDone());
         Undo undo = log.takeUndo();
         try {
-            if (!isKept) {
-                undo.undo(log);
+            if (!isKept && !(undo.hasCurrentValue && log.lastWrites.keepsLast(log))) {
+                log.undoOfLast().undo(log);
             }
         } catch (VirtualMachineError exhausted) {
             throw exhausted;

@@ -60,6 +60,7 @@ final class Separation {
         if (!scope.hasUseBarriers() || log.touches().isInReplayableCall()) {
             log.uses.goBlind();
         }
+        log.lastWrites.rollbackBegins();
         log.sections.unlockFrom(scope.heldLocksBefore);
         List<Section> sections = log.sections.since(scope.sectionsBefore);
         if (sections.isEmpty() && !log.uses.isWatching()) {

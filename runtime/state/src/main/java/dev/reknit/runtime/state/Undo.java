@@ -22,6 +22,7 @@ public abstract class Undo {
     final int key = keyAt();
     final boolean endsWithHolder = endsWithHolder();
     final boolean isAboutState = isAboutState();
+    final boolean hasCurrentValue = hasCurrentValue();
 
     /**
      * Reads the entry's values from the log, in reverse order of writing, and restores them. An exception is reported
@@ -121,5 +122,35 @@ public abstract class Undo {
     @Internal
     protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
         return true;
+    }
+
+    /** Returns whether this kind implements {@link #currentValue} and {@link #turn}. */
+    @Internal
+    protected boolean hasCurrentValue() {
+        return false;
+    }
+
+    /** Reads the entry, and returns the value of its location, in the form of {@link #inserted} or {@link #replaced}. */
+    @Internal
+    protected @Nullable Object currentValue(UndoLog log) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns the {@linkplain LastWrites turn} of the entry's collection, given the arguments of {@link #changed}. */
+    @Internal
+    protected long turn(@Nullable Object first, @Nullable Object last) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns the current value for an entry whose key was absent. */
+    @Internal
+    protected static @Nullable Object inserted(boolean isPresent, @Nullable Object value) {
+        return isPresent ? value : LastWrites.Placeholder.STILL_ABSENT;
+    }
+
+    /** Returns the current value for an entry that has an old one. */
+    @Internal
+    protected static @Nullable Object replaced(@Nullable Object old, boolean isPresent, @Nullable Object value) {
+        return !isPresent ? LastWrites.Placeholder.REMOVED : value == old ? LastWrites.Placeholder.UNCHANGED : value;
     }
 }

@@ -404,6 +404,7 @@ public final class UndoLog extends EntryStack {
     @Internal
     public void endChange(Undo undo) {
         end(undo);
+        lastWrites.logged(undo, mark());
         if (mark() > RepeatedWrites.MIN_REFERENCES) {
             RepeatedWrites repeated = scopes.innermost().redundant.repeatedWrites(currentStamp, mark());
             if (repeated != null) {
@@ -521,7 +522,6 @@ public final class UndoLog extends EntryStack {
                 touchesLeft = rollback.restoreTouches(touched, touchesLeft, mark());
             }
             rollback.repairTables();
-
         } catch (VirtualMachineError exhausted) {
             // The records of ArrayMarks may now refer to entries that are gone.
             keepsRedundant = true;

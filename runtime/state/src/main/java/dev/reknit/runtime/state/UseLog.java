@@ -121,6 +121,12 @@ public final class UseLog {
 
     // ---- for tracked collections
 
+    /** Called after a collection has changed. Returns its new {@linkplain LastWrites turn}. */
+    @Internal
+    public static long changed(Object collection, long turn, @Nullable UndoLog log) {
+        return log == null ? LastWrites.turnAfterWrite(turn) : log.lastWrites.changed(collection, turn, log);
+    }
+
     /** Reports that an entry's change stays, because another thread has built on it. */
     @Internal
     public static void reportConflict(Object changed, UndoLog log) {

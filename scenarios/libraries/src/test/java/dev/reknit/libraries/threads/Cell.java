@@ -23,8 +23,6 @@ record Cell(Shape shape, Use use, Order order) {
         /** The other thread's write is kept, and both the failure and an event report the conflict. */
         REPORTED(true),
         WARNED(true),
-        /** A limit that the reference names. */
-        ERASED_IN_DATA_RACE(true),
         /** A conflict is reported, although only one thread wrote. */
         FALSE_CONFLICT(false),
         SILENTLY_WRONG(false),
@@ -93,7 +91,7 @@ record Cell(Shape shape, Use use, Order order) {
         }
         long returned = order == Order.NEVER ? 0 : OTHER_AMOUNT;
         if (outcome.first() < returned && shape.other().isAnnotated()) {
-            return shape.hasDataRace() && use == Use.SAME_KEY ? Verdict.ERASED_IN_DATA_RACE : Verdict.ERASES_ANNOTATED;
+            return Verdict.ERASES_ANNOTATED;
         }
         if (outcome.first() < returned && use != Use.SAME_KEY) {
             return Verdict.ERASES_UNWRITTEN;
@@ -114,11 +112,6 @@ record Cell(Shape shape, Use use, Order order) {
         if (isUndone || (isKept && !shape.isState())) {
             return Verdict.RIGHT;
         }
-        if (isWarned && bothWrite) {
-            return Verdict.WARNED;
-        }
-        return shape.hasDataRace() && use == Use.SAME_KEY && order == Order.AFTER
-                ? Verdict.ERASED_IN_DATA_RACE
-                : Verdict.SILENTLY_WRONG;
+        return isWarned && bothWrite ? Verdict.WARNED : Verdict.SILENTLY_WRONG;
     }
 }

@@ -106,12 +106,6 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         return !(isBean() && call.isDurable) && kind != StateKind.GUAVA;
     }
 
-    /** Returns whether both threads use an array or a map without a common lock, which is a data race without Reknit too. */
-    boolean hasDataRace() {
-        return (other == Other.PLAIN || (place == Place.WOVEN_BEAN && other == Other.ANNOTATED))
-                && List.of(StateKind.ARRAY, StateKind.HASH_MAP).contains(kind);
-    }
-
     List<Use> uses() {
         return kind.elements.isEmpty()
                 ? List.of(Use.NONE, Use.READ, Use.OTHER_KEY, Use.SAME_KEY)

@@ -17,6 +17,8 @@ enum StateKind {
     ATOMIC_ARRAY("AtomicLongArray", "new AtomicLongArray(2)", "$x.addAndGet($k, $n);", "$x.get($k)", ""),
     ADDER("LongAdder", "new LongAdder()", "$x.add($n);", "$x.sum()", ""),
     ARRAY("int[]", "new int[2]", "$x[$k] += $n;", "$x[$k]", "$x"),
+    LARGE_ARRAY("int[]", "new int[1_000]", "$x[$k] += $n;", "$x[$k]", "$x"),
+    LIST_ELEMENT("List<Integer>", "new ArrayList<>(List.of(0, 0))", "$x.set($k, $x.get($k) + $n);", "$x.get($k)", "$x"),
     ARRAY_LIST("List<Integer>", "new ArrayList<>()"),
     HASH_SET("Set<Integer>", "new HashSet<>()"),
     COPY_ON_WRITE_LIST("List<Integer>", "new CopyOnWriteArrayList<>()"),
@@ -31,6 +33,8 @@ enum StateKind {
             "20 - $x.size()",
             "$x"),
     HASH_MAP("new HashMap<>()"),
+    LINKED_MAP("new LinkedHashMap<>()"),
+    TREE_MAP("new TreeMap<>()"),
     CONCURRENT_MAP("new ConcurrentHashMap<>()"),
     SKIP_LIST_MAP("new ConcurrentSkipListMap<>()"),
     CAFFEINE(

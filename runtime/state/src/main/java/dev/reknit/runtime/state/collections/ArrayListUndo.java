@@ -23,6 +23,24 @@ final class ArrayListUndo {
 
     private static final class SetUndo extends IndexedUndo {
         @Override
+        protected boolean hasCurrentValue() {
+            return true;
+        }
+
+        @Override
+        protected long turn(@Nullable Object first, @Nullable Object last) {
+            return ((TrackedArrayList<?>) Objects.requireNonNull(first)).elements().turn;
+        }
+
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            int index = (int) log.takeNumber();
+            Object old = log.takeReference();
+            TrackedArrayList<?> list = (TrackedArrayList<?>) Objects.requireNonNull(log.takeReference());
+            return replaced(old, /* isPresent= */ true, list.stored(index));
+        }
+
+        @Override
         protected @Nullable Undo repeatsAs() {
             return this;
         }

@@ -73,11 +73,28 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     @Override
+    protected boolean hasCurrentValue() {
+        return this instanceof Absent || this instanceof Present;
+    }
+
+    @Override
+    protected long turn(@Nullable Object first, @Nullable Object last) {
+        return ((WriteTurn) Objects.requireNonNull(first)).turn;
+    }
+
+    @Override
     public String toString() {
         return "an entry of a LinkedHashMap or LinkedHashSet";
     }
 
     private static final class Absent extends ChainUndo {
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            Object key = log.takeReference();
+            Link<?, ?> link = takeTable(log).find(key);
+            return inserted(link != null, link == null ? null : link.value);
+        }
+
         @Override
         protected @Nullable Object location(UndoLog log) {
             return log.takeReference();
@@ -91,6 +108,15 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     private static final class Present extends ChainUndo {
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            log.takeReference(); // The successor.
+            Object old = log.takeReference();
+            Object key = Objects.requireNonNull(takeLink(log)).key;
+            Link<?, ?> link = takeTable(log).find(key);
+            return replaced(old, link != null, link == null ? null : link.value);
+        }
+
         @Override
         protected @Nullable Undo repeatsAs() {
             return this == VALUE ? this : null;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The <i>keeper</i> tracks the changes of the durable object that contains the map. A <i>replayable</i> call is a
  * journaled call that recovery runs again; {@link UndoLog#repeatable} returns null outside such a call.
  */
-abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
+abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> extends WriteTurn {
 
     /**
      * The last class of a key that needed no special handling: a one-entry cache. The next field is the same cache
@@ -95,6 +95,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      * since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
+        noteWriter(collection(), log);
         if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection(), key);
         }
@@ -102,6 +103,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Like {@link #reportWrite}, for all keys. */
     final void reportBulkWrite(@Nullable UndoLog log) {
+        noteWriter(collection(), log);
         if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection());
         }

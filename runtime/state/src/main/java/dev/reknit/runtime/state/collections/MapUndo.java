@@ -79,11 +79,29 @@ abstract class MapUndo extends CollectionUndo {
     }
 
     @Override
+    protected boolean hasCurrentValue() {
+        return keyAt() != 0;
+    }
+
+    @Override
+    protected long turn(@Nullable Object first, @Nullable Object last) {
+        return ((WriteTurn) Objects.requireNonNull(last)).turn;
+    }
+
+    @Override
     public String toString() {
         return "an entry of a map or set";
     }
 
     private static final class Absent extends MapUndo {
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            MapLog<?, ?> map = (MapLog<?, ?>) Objects.requireNonNull(log.takeReference());
+            Object key = log.takeReference();
+            Object value = map.get(key);
+            return inserted(value != null || map.has(key), value);
+        }
+
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
             map.undoInsertion(log.takeReference());
@@ -98,6 +116,14 @@ abstract class MapUndo extends CollectionUndo {
 
     @SuppressWarnings("unchecked") // The key and value came from this map.
     private static final class Present extends MapUndo {
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            MapLog<?, ?> map = (MapLog<?, ?>) Objects.requireNonNull(log.takeReference());
+            Object key = log.takeReference();
+            Object value = map.get(key);
+            return replaced(log.takeReference(), value != null || map.has(key), value);
+        }
+
         @Override
         protected @Nullable Undo repeatsAs() {
             return PRESENT;

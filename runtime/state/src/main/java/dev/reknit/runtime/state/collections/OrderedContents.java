@@ -120,6 +120,7 @@ abstract class OrderedContents<K> extends SpliceSource {
      * change, since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
+        noteWriter(collection, log);
         if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection, key);
         }
@@ -127,6 +128,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Like {@link #reportWrite}, for all keys. */
     final void reportBulkWrite(@Nullable UndoLog log) {
+        noteWriter(collection, log);
         if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection);
         }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * index. A {@link SpliceRecorder} collects them, so that a store can save only the changed ranges. Every change is
  * reported after it was made, within a checkpointed call or not, and so is its rollback.
  */
-class SpliceSource {
+class SpliceSource extends WriteTurn {
     /** The recorder of the collection's changes; null unless a store has saved the collection. */
     volatile @Nullable SpliceRecorder recorder;
 

@@ -155,6 +155,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return old;
     }
 
+    /** Returns an element without copying it; null if the list has become shorter. */
+    @Nullable
+    Object stored(int index) {
+        return index < size() ? super.get(index) : null;
+    }
+
     /** Logs an element before it is replaced. Returns the log to pass to {@link #reportWrite} afterwards. */
     @Nullable
     UndoLog saveElement(int index) {
@@ -379,6 +385,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     private void notifyKeeper(@Nullable UndoLog log) {
+        elements.noteWriter(this, log);
         if (log == null && mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }

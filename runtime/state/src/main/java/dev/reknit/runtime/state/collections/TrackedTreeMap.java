@@ -91,6 +91,11 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         return isEmpty() || !super.containsKey(key) ? null : super.floorEntry(key);
     }
 
+    @Nullable
+    V storedValue(K key) {
+        return isEmpty() ? null : super.get(key);
+    }
+
     /** Returns the superclass's view of the whole map, which does not call the methods that are overridden here. */
     private NavigableMap<K, V> raw() {
         return super.descendingMap().descendingMap();

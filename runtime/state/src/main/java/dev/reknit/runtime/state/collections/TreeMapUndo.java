@@ -70,11 +70,30 @@ abstract class TreeMapUndo extends CollectionUndo {
     }
 
     @Override
+    protected boolean hasCurrentValue() {
+        return keyAt() != 0;
+    }
+
+    @Override
+    protected long turn(@Nullable Object first, @Nullable Object last) {
+        return ((TrackedTreeMap<?, ?>) Objects.requireNonNull(first)).contents.turn;
+    }
+
+    @Override
     public String toString() {
         return "an entry of a TreeMap";
     }
 
     private static final class Present extends TreeMapUndo {
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            Object old = log.takeReference();
+            Object key = log.takeReference();
+            TrackedTreeMap<@Nullable Object, @Nullable Object> map = takeMap(log);
+            Object value = map.storedValue(key);
+            return replaced(old, value != null || map.stored(key) != null, value);
+        }
+
         @Override
         protected void undo(UndoLog log) {
             Object value = log.takeReference();
@@ -89,6 +108,17 @@ abstract class TreeMapUndo extends CollectionUndo {
     }
 
     private static final class Absent extends TreeMapUndo {
+        @Override
+        protected @Nullable Object currentValue(UndoLog log) {
+            if (this == ABSENT_FROM_VIEW) {
+                return null; // The comparator may reject the key.
+            }
+            Object key = log.takeReference();
+            TrackedTreeMap<@Nullable Object, @Nullable Object> map = takeMap(log);
+            Object value = map.storedValue(key);
+            return inserted(value != null || map.stored(key) != null, value);
+        }
+
         @Override
         protected @Nullable Undo repeatsAs() {
             return this == ABSENT ? this : null;

@@ -1,0 +1,138 @@
+package dev.reknit.runtime.state;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value that the change of each undo log entry has left under its key or index. A rollback keeps another value that it
+ * finds there, provided that a second thread has written the collection. This covers the writers
+ * that no {@link WriteHistory} records: plain methods, and calls without a common lock.
+ *
+ * <p>A collection shows a second writer by its <i>turn</i>, which begins with a logged write, and ends with the next
+ * write of another thread. A turn has a counter in its upper half, and the thread's id in the lower; 0 between turns.
+ */
+final class LastWrites {
+    /** Later entries have no value, so that a long call needs no more memory, and can drop repeated entries. */
+    private static final int MAX_POSITION = RepeatedWrites.MIN_REFERENCES;
+
+    /** Entries of changes have at least this many references, so that each has a slot of its own. */
+    private static final int REFERENCES_PER_SLOT = 3;
+
+    private @Nullable Object[] values = {};
+
+    /** The turn in which each value was written; 0 if the slot has none. */
+    private long[] turns = {};
+
+    private int slotsInUse;
+
+    /** The end of the entry whose change is being made; otherwise 0. */
+    private int pending;
+
+    /** The locations that the running rollback has kept; null if there are none. */
+    private @Nullable LaterWrites kept;
+
+    /** What {@link Undo#currentValue} returns in place of a value. */
+    enum Placeholder {
+        UNCHANGED,
+        REMOVED,
+        STILL_ABSENT
+    }
+
+    /** Called for the entry that ends at a position, before its change. */
+    void logged(Undo undo, int end) {
+        pending = 0;
+        int slot = end / REFERENCES_PER_SLOT;
+        if (undo.hasCurrentValue && end <= MAX_POSITION && Separation.IS_ON) {
+            if (slot >= turns.length) {
+                values = Arrays.copyOf(values, 2 * slot);
+                turns = Arrays.copyOf(turns, 2 * slot);
+            }
+            turns[slot] = 0;
+            slotsInUse = Math.max(slotsInUse, slot + 1);
+            pending = end;
+        }
+    }
+
+    /** Ends the turn of another thread. */
+    static long turnAfterWrite(long turn) {
+        return (int) turn == 0 || (int) turn == FieldWriters.thisThread() ? turn : (turn | 0xFFFFFFFFL) + 1;
+    }
+
+    /** Begins or continues the turn of this thread. */
+    static long turnAfterLoggedWrite(long turn) {
+        return turnAfterWrite(turn) | FieldWriters.thisThread();
+    }
+
+    /** Called after a collection has changed. Returns its new turn. */
+    long changed(Object collection, long turn, UndoLog log) {
+        if (pending == 0 || pending != log.mark()) {
+            return turnAfterWrite(turn);
+        }
+        Object first = log.references[EntryStack.firstReference(log.read(pending, log.numbersDone()))];
+        Undo undo = log.takeUndo();
+        if (undo.changed(first, log.peekReference()) != collection) {
+            return turnAfterWrite(turn);
+        }
+        int slot = pending / REFERENCES_PER_SLOT;
+        pending = 0;
+        values[slot] = undo.currentValue(log);
+        turns[slot] = turnAfterLoggedWrite(turn);
+        return turns[slot];
+    }
+
+    /** Returns whether undoing the newest entry would erase the write of another thread, and reports a conflict. */
+    boolean keepsLast(UndoLog log) {
+        int slot = log.mark() / REFERENCES_PER_SLOT;
+        if (log.mark() > MAX_POSITION || slot >= slotsInUse || turns[slot] == 0) {
+            return false;
+        }
+        EntryCursor entry = new EntryCursor(log, 0);
+        entry.next();
+        if (entry.turn() == turns[slot]) {
+            return false;
+        }
+        Object changed = Objects.requireNonNull(entry.changed());
+        if (kept != null && kept.has(changed, entry.key(), 0)) {
+            return true;
+        }
+        Object current = entry.select().currentValue(log);
+        if (current != values[slot] && isConflict(values[slot], current)) {
+            kept = kept == null ? new LaterWrites(0) : kept;
+            kept.add(List.of(new LoggedWrite(changed, entry.key(), /* birth= */ 0)), /* version= */ 1);
+            log.rollback().conflict(changed, null);
+        }
+        return current != values[slot];
+    }
+
+    /** Nothing of the call stays if it has changed nothing, or if the other thread has removed or reinstated the key. */
+    private static boolean isConflict(@Nullable Object written, @Nullable Object current) {
+        boolean hasChanged = written != Placeholder.UNCHANGED && written != Placeholder.STILL_ABSENT;
+        boolean isAbsent = current == Placeholder.REMOVED || current == Placeholder.STILL_ABSENT;
+        return hasChanged && !isAbsent && !(written == Placeholder.REMOVED && current == Placeholder.UNCHANGED);
+    }
+
+    void rollbackBegins() {
+        pending = 0;
+        kept = null;
+    }
+
+    /** Called before an entry is dropped. In a long log, an older entry may then stand for its change too. */
+    void dropping(UndoLog log) {
+        pending = 0;
+        if (log.mark() > MAX_POSITION) {
+            clear();
+        }
+    }
+
+    void clear() {
+        if (slotsInUse > 0) {
+            Arrays.fill(values, 0, slotsInUse, null);
+            Arrays.fill(turns, 0, slotsInUse, 0);
+            slotsInUse = 0;
+            pending = 0;
+            kept = null;
+        }
+    }
+}
