@@ -68,8 +68,8 @@ final class CallUses {
     private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
 
-    /** The number of watched objects that {@link #openBehind} has examined. */
-    private long viewWork;
+    /** The number of watched objects that {@link #openBehind} and {@link #openAll} have examined. */
+    private long scanWork;
 
     /** Whether the table of watched objects has grown, which makes it slow to clear. */
     private boolean isOversized;
@@ -154,9 +154,12 @@ final class CallUses {
     }
 
     /** Notes that an object is read. Only woven code reads a field, but a collection may hand it to opaque code. */
-    void read(Object object, boolean isByWovenCode, boolean isFromField) {
+    void read(Object object, boolean isByWovenCode, @Nullable Object holder) {
         WatchedObject found = find(object);
         if (found != null) {
+            long birth =
+                    holder instanceof Marked marked && holder instanceof TrackedCollection ? marked.reknit$birth() : 0;
+            found.holderBirth = found.isRead ? Math.min(found.holderBirth, birth) : birth;
             found.isRead = true;
             // Some of the reading methods of these classes change a position or an order.
             boolean readingWrites = object instanceof Buffer
@@ -164,7 +167,7 @@ final class CallUses {
                     || (object instanceof Map && !found.traits.isJdk() && !found.traits.isConcurrent());
             if (readingWrites || !isByWovenCode) {
                 pin(found);
-            } else if (isInOpaque && !isFromField) {
+            } else if (isInOpaque && !(holder instanceof Tracked)) {
                 openGroup(found);
             }
         }
@@ -210,6 +213,10 @@ final class CallUses {
     }
 
     private void openAll() {
+        if (!chargeScan()) {
+            isBlind = true;
+            return;
+        }
         for (WatchedObject each : List.copyOf(watched.values())) {
             if (each.isRoot) {
                 openGroup(each);
@@ -353,8 +360,7 @@ final class CallUses {
         boolean isOfHost = Collection.class.isAssignableFrom(host) || Map.class.isAssignableFrom(host);
         boolean mayBeOfConcurrent =
                 host.getPackageName().equals("java.util.concurrent") || !(isOfHost || host == Arrays.class);
-        viewWork += watched.size();
-        if (viewWork > FREE_WORK + (long) FREE_COPIES * watched.size()) {
+        if (!chargeScan()) {
             isBlind |= mayBeOfConcurrent;
             isBlindToPlain = true;
             return;
@@ -371,6 +377,12 @@ final class CallUses {
                 openDirect(each, null, "");
             }
         }
+    }
+
+    /** Returns whether the call may examine all watched objects once more. */
+    private boolean chargeScan() {
+        scanWork += watched.size();
+        return scanWork <= FREE_WORK + (long) FREE_COPIES * watched.size();
     }
 
     /** Opens a window on a copied field. In a loop, it soon stays open, since it costs far more than the assignment. */
@@ -576,7 +588,7 @@ final class CallUses {
         aliases.clear();
         if (isActive || !windows.isEmpty()) {
             isActive = false;
-            viewWork = 0;
+            scanWork = 0;
             windows.clear();
             views.clear();
             isOversized |= watched.size() > SMALL;

@@ -166,7 +166,7 @@ final class CopySeparation {
                     && !tryRevert(watched, copy)) {
                 if (watched.map != null && !watched.traits.isJdk()) {
                     failures.add(RestoreFailure.inUse(watched.place())); // Filling a cache again is harmless.
-                } else {
+                } else if (!log.births.isBornSince(log.scopeEpoch(), watched.holderBirth)) {
                     log.rollback().conflict(object, watched.place());
                 }
             }

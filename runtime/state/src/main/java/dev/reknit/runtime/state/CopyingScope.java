@@ -178,7 +178,7 @@ abstract class CopyingScope extends Scope {
             runAndLog(capture);
         }
         if (!opening || !hasUseBarriers()) {
-            log.uses.read(object, hasUseBarriers(), holder instanceof Tracked);
+            log.uses.read(object, hasUseBarriers(), holder);
         }
     }
 

@@ -90,7 +90,7 @@ public final class FieldWriters {
      * Undoes the entry at which the log is positioned.
      *
      * @param inspects whether to change nothing, which only a class with {@linkplain UseLog use barriers} can do
-     * @return the object if both this call and another thread have written one of its fields; otherwise null
+     * @return the object if it is older than this call, and both threads have written one of its fields; otherwise null
      */
     @Nullable
     Tracked undo(boolean inspects) {
@@ -114,7 +114,7 @@ public final class FieldWriters {
         own = 0;
         isInspecting = inspects;
         FieldsUndo.undo(object, level, loggedStamp, log);
-        return (own & foreign) == 0 ? null : object;
+        return (own & foreign) == 0 || log.births.isBornSince(log.scopeEpoch(), loggedStamp) ? null : object;
     }
 
     /** Begins to undo the entry of an object, and returns the object's new stamp. */

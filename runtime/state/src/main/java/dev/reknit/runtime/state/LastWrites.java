@@ -90,7 +90,7 @@ final class LastWrites {
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        if (entry.turn() == turns[slot]) {
+        if (entry.turn() == turns[slot] || log.births.isBornSince(log.scopeEpoch(), entry.birth())) {
             return false;
         }
         Object changed = Objects.requireNonNull(entry.changed());

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the locks of a failed call's {@linkplain LockSections sections} again for its rollback. It never waits for one
- * of them while it holds another, so it adds no deadlock to those that the call itself could have had.
+ * of them while it holds another. If the owner of a lock waits for this thread, the rollback runs without that lock.
+ *
+ * <p>A wait for a monitor cannot be abandoned, and the application's locks do not reveal their owner. So a <i>probe</i>
+ * thread waits for such a lock first, and the JVM reports the thread that blocks the probe.
  */
 final class RollbackLocks {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,6 +32,17 @@ final class RollbackLocks {
      */
     final Map<Object, @Nullable UndoLog> missing = new IdentityHashMap<>(0);
 
+    private enum Outcome {
+        SUCCEEDED,
+        DEADLOCKED,
+        TIMED_OUT
+    }
+
+    /** One short wait. */
+    private interface Attempt {
+        boolean succeeds() throws InterruptedException;
+    }
+
     /** Returns whether this thread holds a monitor or an exclusive lock; false for locks that cannot tell. */
     static boolean isHeld(Object lock) {
         if (lock instanceof ReentrantLock reentrant) {
@@ -39,8 +53,12 @@ final class RollbackLocks {
                 : Thread.holdsLock(lock);
     }
 
-    /** Runs a rollback under these locks. A monitor cannot be given up, so it is taken only if there is no second. */
-    void run(Collection<Object> locks, Runnable rollback) {
+    /**
+     * Runs a rollback under these locks. A monitor is taken only if there is no second.
+     *
+     * @param holdsOtherLock whether this thread holds a lock of the application, whose waiters detect no deadlock
+     */
+    void run(Collection<Object> locks, boolean holdsOtherLock, Runnable rollback) {
         List<Object> monitors = new ArrayList<>();
         for (Object each : locks) {
             if (each instanceof ReentrantLock || each instanceof ReentrantReadWriteLock.WriteLock) {
@@ -51,6 +69,9 @@ final class RollbackLocks {
         }
         long began = System.nanoTime();
         while (true) {
+            if (monitors.size() == 1 && holdsOtherLock && !awaitRelease(monitors.get(0), began)) {
+                monitors.clear();
+            }
             Lock busy;
             synchronized (monitors.size() == 1 ? monitors.get(0) : this) {
                 try {
@@ -85,23 +106,71 @@ final class RollbackLocks {
     }
 
     private void await(Lock lock, long began) {
+        Attempt locking = () -> lock.tryLock(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS) && acquired.add(lock);
+        if (lock instanceof InstanceLock known) {
+            if (await(lock, known::owner, locking, began) == Outcome.DEADLOCKED) {
+                Thread owner = known.owner();
+                missing.put(lock, owner == null ? null : ScopeSlot.of(owner));
+            }
+            return;
+        }
+        Thread probe = probe(lock);
+        Attempt lockingOrProbing = () -> {
+            boolean isLocked = locking.succeeds();
+            if (!isLocked && probe.getState() == Thread.State.NEW) {
+                probe.start();
+            }
+            return isLocked;
+        };
+        if (await(lock, () -> probe, lockingOrProbing, began) == Outcome.DEADLOCKED) {
+            wanted.remove(lock);
+        }
+    }
+
+    /** Returns whether a monitor has become free. */
+    private boolean awaitRelease(Object monitor, long began) {
+        Thread probe = probe(monitor);
+        probe.start();
+        Attempt joining = () -> {
+            probe.join(CHECK_INTERVAL_MILLIS);
+            return !probe.isAlive();
+        };
+        return await(monitor, () -> probe, joining, began) == Outcome.SUCCEEDED;
+    }
+
+    private static Thread probe(Object lock) {
+        Runnable passing = () -> {
+            if (lock instanceof Lock explicit) {
+                explicit.lock();
+                explicit.unlock();
+            } else {
+                synchronized (lock) {
+                    Thread.onSpinWait();
+                }
+            }
+        };
+        Thread probe = new Thread(null, passing, "reknit-lock-probe", 0, /* inheritThreadLocals= */ false);
+        probe.setDaemon(true);
+        return probe;
+    }
+
+    private Outcome await(Object lock, Supplier<@Nullable Thread> awaited, Attempt attempt, long began) {
         boolean interrupted = false;
-        Supplier<@Nullable Thread> owner = () -> lock instanceof InstanceLock known ? known.owner() : null;
-        try (Waiter waiter = Waiter.begin(owner, () -> "waits to roll back a nested call")) {
+        try (Waiter waiter = Waiter.ofRollback(awaited)) {
             while (System.nanoTime() - began < MAX_WAIT_NANOS) {
                 try {
-                    if (isDeadlocked(waiter, lock, owner.get())) {
-                        return;
+                    if (isDeadlocked(waiter, awaited.get())) {
+                        return Outcome.DEADLOCKED;
                     }
-                    if (lock.tryLock(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-                        acquired.add(lock);
-                        return;
+                    if (attempt.succeeds()) {
+                        return Outcome.SUCCEEDED;
                     }
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
             missing.put(lock, null);
+            return Outcome.TIMED_OUT;
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -110,17 +179,17 @@ final class RollbackLocks {
     }
 
     /** Of several rollbacks that wait for each other, only one finds the cycle, since it leaves the cycle at once. */
-    private boolean isDeadlocked(Waiter waiter, Lock lock, @Nullable Thread owner) {
+    private static boolean isDeadlocked(Waiter waiter, @Nullable Thread awaited) {
+        if (awaited == null || !awaited.isAlive() || awaited.getState() == Thread.State.RUNNABLE) {
+            return false;
+        }
         synchronized (LockWait.CYCLE_SEARCH_LOCK) {
-            if (owner == null
-                    || owner.getState() == Thread.State.RUNNABLE
-                    || waiter.stableCycle().isEmpty()) {
+            if (waiter.stableCycle().isEmpty()) {
                 return false;
             }
             waiter.close();
+            return true;
         }
-        missing.put(lock, ScopeSlot.of(owner));
-        return true;
     }
 
     private void releaseAll() {

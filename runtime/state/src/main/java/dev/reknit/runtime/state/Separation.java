@@ -76,7 +76,6 @@ final class Separation {
 
     /** Runs a rollback under the locks of the sections that have something to undo. */
     private void underLocks(Runnable rollback) {
-
         UndoLog paused = UndoLog.pause();
         try {
             forEachInSection((section, entry) -> {
@@ -100,7 +99,17 @@ final class Separation {
         sections.stream()
                 .filter(each -> each.monitor != null && needed.contains(each.lock))
                 .forEach(each -> needed.add(each.monitor));
-        locks.run(needed, rollback);
+        locks.run(needed, holdsApplicationLock(), rollback);
+    }
+
+    private boolean holdsApplicationLock() {
+        for (int i = 0; !needed.isEmpty() && i <= scope.depth; i++) {
+            Object receiver = log.scope(i).receiver();
+            if (receiver != null && Thread.holdsLock(receiver)) {
+                return true;
+            }
+        }
+        return log.sections.heldCount() > 0;
     }
 
     /** Visits each entry once for each section that contains it. Sections nest, and are ordered by their ends. */

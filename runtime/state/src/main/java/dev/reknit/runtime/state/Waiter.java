@@ -29,9 +29,13 @@ public final class Waiter implements AutoCloseable {
     private final Supplier<@Nullable Thread> awaited;
     private final Supplier<String> doing;
 
-    private Waiter(Supplier<@Nullable Thread> awaited, Supplier<String> doing) {
+    /** Whether this thread resolves a deadlock without failing a call. Only such waiters then see its edge. */
+    private final boolean givesWay;
+
+    private Waiter(Supplier<@Nullable Thread> awaited, Supplier<String> doing, boolean givesWay) {
         this.awaited = awaited;
         this.doing = doing;
+        this.givesWay = givesWay;
     }
 
     /**
@@ -41,7 +45,15 @@ public final class Waiter implements AutoCloseable {
      * @param doing supplies the text that follows this thread's name in a message, such as "waits for a checkpoint"
      */
     public static Waiter begin(Supplier<@Nullable Thread> awaited, Supplier<String> doing) {
-        Waiter waiter = new Waiter(awaited, doing);
+        return register(new Waiter(awaited, doing, /* givesWay= */ false));
+    }
+
+    /** Registers a rollback, which goes on without the lock if it finds a deadlock. */
+    static Waiter ofRollback(Supplier<@Nullable Thread> awaited) {
+        return register(new Waiter(awaited, () -> "waits to roll back a nested call", /* givesWay= */ true));
+    }
+
+    private static Waiter register(Waiter waiter) {
         ALL.put(waiter.thread.getId(), waiter);
         return waiter;
     }
@@ -102,7 +114,9 @@ public final class Waiter implements AutoCloseable {
                 return chain;
             }
             Waiter next = ALL.get(threadId);
-            if (next != null) {
+            if (next != null && next.givesWay && !givesWay) {
+                break;
+            } else if (next != null) {
                 visited.add(next);
                 chain.add("thread " + next.thread.getName() + ", which " + next.doing.get());
                 threadId = next.awaitedThreadId();

@@ -30,6 +30,9 @@ final class WatchedObject {
     /** Whether the call has obtained this object, or one that leads to it. */
     boolean isRead;
 
+    /** The {@linkplain Births birth} of the oldest collection from which it was read; 0 for any other source. */
+    long holderBirth;
+
     /** Whether a snapshot has begun at this object. */
     boolean isRoot;
 

@@ -30,5 +30,17 @@ class IndirectWritesTest {
                         "timed: 1 [1, 2, 3][1, 2]0[]{tea=2}",
                         "thrown: 1 [1, 2, 3][1, 2]0[]{tea=2}",
                         "large: 1");
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Overlaps", "overlaps"))
+                .containsExactly(
+                        "between two writes: 1 [12, 0]{k0=11}0",
+                        "before a second element: 0 [0, 10]{k1=10}0",
+                        "opposite amounts: 1 [0, 0]{k0=0}0",
+                        "later removal: 0 [0, 0]{}0",
+                        "own array: 0 [10, 0]{k0=10}0",
+                        "own object: 0 [0, 0]{}0",
+                        "own adder: 0 [0, 0]{}0",
+                        "monitor of a waiting thread: 0 [0, 0]{}0",
+                        "lock of a waiting thread: 0 [0, 0]{}0",
+                        "composed function in a loop: 0 [0, 0]{}0");
     }
 }
