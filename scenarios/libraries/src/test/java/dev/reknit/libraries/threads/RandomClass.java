@@ -2,6 +2,7 @@ package dev.reknit.libraries.threads;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 
@@ -13,10 +14,9 @@ final class RandomClass {
     private static final int FIELDS = 4;
     private static final int METHODS = 8;
 
-    /** Guava's cache is left to {@link InterleavingsTest}: the recorded release does not undo its writes. */
-    private static final List<StateKind> KINDS = List.of(StateKind.values()).stream()
-            .filter(each -> each != StateKind.GUAVA)
-            .toList();
+    /** The kinds with which the checksums were recorded. The recorded release does not undo writes to Guava's cache. */
+    private static final List<StateKind> KINDS = List.copyOf(EnumSet.complementOf(EnumSet.of(
+            StateKind.GUAVA, StateKind.LARGE_ARRAY, StateKind.LIST_ELEMENT, StateKind.LINKED_MAP, StateKind.TREE_MAP)));
 
     private final Random random;
     private final String name;

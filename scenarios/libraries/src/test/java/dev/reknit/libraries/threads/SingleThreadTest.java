@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * it does not undo. The exception is seed 134, where that release doubles an element of a synchronized list.
  *
  * <p>The resources hold a checksum of that output for each seed. After a change to the generator, run this test on that
- * release with {@code reknit.slow}, and take {@code checksums.txt} from the directory of each setup. The property
+ * release, and take {@code checksums.txt} from the directory of each setup. The property
  * {@code reknit.classes} selects seeds by a regular expression.
  */
 @Tag("integration")
