@@ -87,6 +87,19 @@ public class Hidden {
             }
         });
         fail("composed", false, it -> it.composed.accept(1));
+        fail("wrapped", false, it -> {
+            for (int i = 0; i < 20; i++) {
+                Library.incrementAll(List.of(new AtomicInteger()));
+            }
+            Library.incrementAll(List.of(it.count));
+        });
+        fail("beyond the search", false, it -> {
+            List<AtomicInteger> wrapped = List.of(it.count);
+            for (int i = 0; i < 20; i++) {
+                Library.incrementAll(List.of(new AtomicInteger()));
+            }
+            Library.incrementAll(wrapped);
+        });
         fail("timed", true, it -> it.stock.sellTimed());
         fail("thrown", true, it -> it.stock.sellAndThrow());
         System.out.println("large: " + new Large().fill());

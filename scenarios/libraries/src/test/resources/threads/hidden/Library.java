@@ -9,4 +9,8 @@ public class Library {
         Consumer<Integer> adding = count::addAndGet;
         return adding.andThen(each -> {});
     }
+
+    public static void incrementAll(List<AtomicInteger> counters) {
+        counters.forEach(AtomicInteger::incrementAndGet);
+    }
 }

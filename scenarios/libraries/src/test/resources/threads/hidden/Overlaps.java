@@ -11,6 +11,7 @@ import java.util.function.*;
 public class Overlaps {
     private final Tally tally = new Tally();
     private final Map<Integer, AtomicLong> counters = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> window = new ConcurrentSkipListMap<>();
 
     /** Makes the calls log the objects that they create. */
     private transient List<String> cache;
@@ -47,6 +48,15 @@ public class Overlaps {
             } finally {
                 lock.unlock();
             }
+        }
+    }
+
+    static class Meter {
+        private final AtomicLong count = new AtomicLong();
+
+        @Checkpointed
+        void mark() {
+            count.incrementAndGet();
         }
     }
 
@@ -132,8 +142,21 @@ public class Overlaps {
         print("composed function in a loop", it -> {
             Predicate<Integer> isEven = each -> each % 2 == 0;
             Predicate<Integer> isOdd = isEven.negate();
-            for (int i = 0; i < 50_000; i++) {
+            for (int i = 0; i < 20_000; i++) {
                 it.counters.computeIfAbsent(i, any -> new AtomicLong()).addAndGet(isOdd.test(i) ? 1 : 0);
+            }
+        });
+        print("many keys", it -> {
+            for (int i = 0; i < 150_000; i++) {
+                it.window.put(i, i);
+                it.window.remove(i - 5);
+            }
+        });
+        Meter[] meters = new Meter[100];
+        Arrays.setAll(meters, any -> new Meter());
+        print("many nested calls", it -> {
+            for (int i = 0; i < 500_000; i++) {
+                meters[i % meters.length].mark();
             }
         });
     }

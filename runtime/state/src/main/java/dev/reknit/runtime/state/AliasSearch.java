@@ -65,12 +65,28 @@ final class AliasSearch {
     private int work;
     private boolean hasSkipped;
 
+    /** The number of operands that may still be noted beyond {@link #MAX_OF_CLASS}. */
+    private int extraOperands;
+
     AliasSearch(CallUses uses) {
         this.uses = uses;
     }
 
     private static boolean isRuntime(Class<?> type) {
         return type.getPackageName().equals(AliasSearch.class.getPackageName() + ".collections");
+    }
+
+    /** Notes that the call has read an object. Unless it uses that object directly, it may wrap it in an operand. */
+    void read(WatchedObject object) {
+        object.indirectReads++;
+        extraOperands++;
+    }
+
+    void usedDirectly(WatchedObject object) {
+        if (object.indirectReads > 0) {
+            object.indirectReads--;
+            extraOperands = Math.max(0, extraOperands - 1);
+        }
     }
 
     /** Notes an operand, or the class of a static method. */
@@ -89,8 +105,11 @@ final class AliasSearch {
         if (ofClass >= MAX_OF_CLASS
                 && !(operand instanceof Class)
                 && !operand.getClass().isHidden()) {
-            hasSkipped = true;
-            return;
+            if (extraOperands == 0) {
+                hasSkipped = true;
+                return;
+            }
+            extraOperands--;
         }
         if (operands.size() == MAX_OPERANDS) {
             Set<Object> unused = reached();
@@ -188,6 +207,7 @@ final class AliasSearch {
     }
 
     void clear() {
+        extraOperands = 0;
         if (reached != null || !operands.isEmpty()) {
             reached = null;
             operands.clear();

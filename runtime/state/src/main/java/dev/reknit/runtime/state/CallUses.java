@@ -161,6 +161,7 @@ final class CallUses {
                     holder instanceof Marked marked && holder instanceof TrackedCollection ? marked.reknit$birth() : 0;
             found.holderBirth = found.isRead ? Math.min(found.holderBirth, birth) : birth;
             found.isRead = true;
+            aliases.read(found);
             // Some of the reading methods of these classes change a position or an order.
             boolean readingWrites = object instanceof Buffer
                     || object instanceof LinkedHashMap
@@ -285,6 +286,7 @@ final class CallUses {
         }
         WatchedObject found = find(object);
         if (found != null) {
+            aliases.usedDirectly(found);
             openGroup(found);
         } else if (!windows.isEmpty()
                 && (object.getClass().isHidden() || object.getClass().isAnonymousClass())) {
@@ -400,6 +402,9 @@ final class CallUses {
     }
 
     private void openDirect(WatchedObject target, @Nullable Object key, String member) {
+        if (!member.isEmpty()) {
+            aliases.usedDirectly(target);
+        }
         if (target.isPinned || member.equals("getIfPresent") || member.equals("asMap")) {
             return;
         }
@@ -561,6 +566,11 @@ final class CallUses {
             }
         }
         return reached;
+    }
+
+    /** Returns whether {@link #writtenUnseen} may have missed an object. */
+    boolean hasUnsearchedOperands() {
+        return aliases.isIncomplete();
     }
 
     /** Lets the watched views continue from their current contents, since a rollback may have restored their sources. */

@@ -67,6 +67,9 @@ final class CopySeparation {
             if (copy.watched != null && copy.watched.group != null) {
                 decideOnGroup(copy.watched, copy.watched.group, copy.at, failures);
             }
+            if (copy.watched != null && isUnattributed(copy.watched, copy.at)) {
+                failures.add(RestoreFailure.unattributed(copy.watched.place()));
+            }
         });
         for (Touch each : touched) { // A touch may be older than the snapshot, and also has the logged fields.
             Copy copy = oldest.get(each.object);
@@ -90,6 +93,13 @@ final class CopySeparation {
                 ? watched.revertsBySlot()
                 : !(Touch.differs(copy.contents)
                         && (!watched.traits.isConcurrent() || isWrittenUnseen(watched.object)));
+    }
+
+    /** Returns whether a change stays that the call may have made through an operand which was not searched. */
+    private boolean isUnattributed(WatchedObject root, long since) {
+        return root.indirectReads > 0
+                && uses.hasUnsearchedOperands()
+                && uses.groupOf(root).stream().anyMatch(each -> showsOtherThread(each, root, since));
     }
 
     private boolean isWrittenUnseen(Object object) {

@@ -2,7 +2,10 @@ package dev.reknit.runtime.state;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ final class LockSections {
 
     private int[] heldFrom = new int[2];
 
+    /** The changed copies of the empty sections that have stayed, by lock; null if there are none. */
+    private @Nullable Map<@Nullable Object, Set<Object>> covered;
+
     /** One range of the log. The fields from {@code version} on are guarded by its history. */
     static final class Section {
         int from;
@@ -43,6 +49,9 @@ final class LockSections {
 
         /** The copied objects that have changed under the lock. */
         List<Object> changedCopies = List.of();
+
+        /** Whether these are listed in {@link LockSections#covered}. */
+        boolean covers;
 
         /** The number of releases in the history when this section ended. */
         long version;
@@ -185,16 +194,15 @@ final class LockSections {
         }
     }
 
-    /** Returns whether a recent section on the same lock has changed all copies that the last one has. */
+    /** Returns whether earlier empty sections on the same lock have all changed copies of the last one. If not, it stays. */
     private boolean isCovered(Section last) {
-        for (int i = count - 2; i >= Math.max(0, count - MAX_RETAINED) && !last.changedCopies.isEmpty(); i--) {
-            Section each = ended.get(i);
-            if (each.lock == last.lock
-                    && Reverts.isSubsequence(last.changedCopies.toArray(), each.changedCopies.toArray())) {
-                return true;
-            }
+        if (last.changedCopies.isEmpty() || last.covers) {
+            return !last.covers;
         }
-        return last.changedCopies.isEmpty();
+        covered = covered == null ? new IdentityHashMap<>() : covered;
+        last.covers = covered.computeIfAbsent(last.lock, any -> Collections.newSetFromMap(new IdentityHashMap<>(2)))
+                .addAll(last.changedCopies);
+        return !last.covers;
     }
 
     int count() {
@@ -216,6 +224,9 @@ final class LockSections {
 
     /** Removes all sections after the outermost scope. */
     void clear() {
+        if (covered != null) {
+            covered = null;
+        }
         while (count > 0) {
             leave(ended.get(--count), /* isUndone= */ false);
         }
@@ -227,7 +238,12 @@ final class LockSections {
         }
     }
 
-    private static void leave(Section section, boolean isUndone) {
+    private void leave(Section section, boolean isUndone) {
+        Set<Object> copies = section.covers && covered != null ? covered.get(section.lock) : null;
+        if (copies != null) {
+            section.changedCopies.forEach(copies::remove);
+        }
+        section.covers = false;
         if (section.history != null) {
             section.history.leave(section, isUndone);
             section.history = null;

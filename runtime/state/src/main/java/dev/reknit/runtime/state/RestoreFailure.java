@@ -37,6 +37,15 @@ record RestoreFailure(
                 true);
     }
 
+    /** Creates the failure for a change that another thread or the call's unwoven code may have made. */
+    static RestoreFailure unattributed(ObjectPath place) {
+        return new RestoreFailure(
+                place,
+                "either another thread or unwoven code has changed it; if unwoven code writes it, pass it as a direct argument",
+                null,
+                true);
+    }
+
     /** Reports the conflicts among some failures, so that no policy repeats the call. Returns whether there are any. */
     static boolean reportConflicts(Site site, List<RestoreFailure> failures, @Nullable Throwable cause) {
         String conflicts = failures.isEmpty()

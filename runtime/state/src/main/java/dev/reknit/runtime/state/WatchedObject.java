@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * key that the call writes.
  */
 final class WatchedObject {
+    /** The number of keys, beyond the size of its copy, after which a map is compared as a whole. */
+    private static final int FREE_KEYS = 4096;
+
     final Object object;
     final ThreadTraits traits;
     final List<WatchedSlot> slots = new ArrayList<>(1);
@@ -32,6 +35,9 @@ final class WatchedObject {
 
     /** The {@linkplain Births birth} of the oldest collection from which it was read; 0 for any other source. */
     long holderBirth;
+
+    /** The number of reads after which the call has neither written this object nor passed it as an operand. */
+    int indirectReads;
 
     /** Whether a snapshot has begun at this object. */
     boolean isRoot;
@@ -79,7 +85,11 @@ final class WatchedObject {
     @Nullable
     WatchedSlot slotOf(Object key, long now) {
         ConcurrentMap<Object, Object> entries = map;
-        if (entries == null || isWrittenWhole || isSortedByComparator() || !CopyRules.isStable(key)) {
+        if (entries == null
+                || isWrittenWhole
+                || keys.size() > FREE_KEYS + slots.get(0).last.size()
+                || isSortedByComparator()
+                || !CopyRules.isStable(key)) {
             return null;
         }
         keys = keys.isEmpty() ? new HashMap<>() : keys;

@@ -27,10 +27,12 @@ class IndirectWritesTest {
                         "range: 0 [1, 2, 3][1, 2]0[]{}",
                         "iterable: 0 [1, 2, 3][1, 2]0[]{}",
                         "composed: 0 [1, 2, 3][1, 2]0[]{}",
+                        "wrapped: 0 [1, 2, 3][1, 2]0[]{}",
+                        "beyond the search: 1 [1, 2, 3][1, 2]1[]{}",
                         "timed: 1 [1, 2, 3][1, 2]0[]{tea=2}",
                         "thrown: 1 [1, 2, 3][1, 2]0[]{tea=2}",
                         "large: 1");
-        assertThat(application.run(Setup.PLUGIN, "com.acme.Overlaps", "overlaps"))
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Overlaps", "overlaps", "-Xmx48m"))
                 .containsExactly(
                         "between two writes: 1 [12, 0]{k0=11}0",
                         "before a second element: 0 [0, 10]{k1=10}0",
@@ -41,6 +43,8 @@ class IndirectWritesTest {
                         "own adder: 0 [0, 0]{}0",
                         "monitor of a waiting thread: 0 [0, 0]{}0",
                         "lock of a waiting thread: 0 [0, 0]{}0",
-                        "composed function in a loop: 0 [0, 0]{}0");
+                        "composed function in a loop: 0 [0, 0]{}0",
+                        "many keys: 0 [0, 0]{}0",
+                        "many nested calls: 0 [0, 0]{}0");
     }
 }
