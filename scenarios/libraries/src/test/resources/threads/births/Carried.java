@@ -139,10 +139,15 @@ public class Carried {
         }
     }
 
-    static class Index {
+    interface Lookup {
+        List<String> of(String name, List<String> ifAbsent);
+    }
+
+    static class Index implements Lookup {
         private final transient Map<String, List<String>> byName = new HashMap<>();
 
-        List<String> of(String name, List<String> ifAbsent) {
+        @Override
+        public List<String> of(String name, List<String> ifAbsent) {
             return byName.computeIfAbsent(name, any -> ifAbsent == null ? new ArrayList<>() : ifAbsent);
         }
     }
@@ -153,6 +158,96 @@ public class Carried {
         @Checkpointed
         void fail(boolean bringsList) {
             index.of("ann", bringsList ? new ArrayList<>() : null).add("tea");
+            throw new Invalid();
+        }
+    }
+
+    /** Fills a list before the call runs any code of the index. */
+    static class Filler {
+        @Checkpointed
+        List<String> filled() {
+            List<String> list = new ArrayList<>(List.of("old"));
+            list.add("tea");
+            return list;
+        }
+
+        void handTo(Lookup index) {
+            index.of("ann", filled());
+            throw new Invalid();
+        }
+
+        @Checkpointed
+        void byParameter(Index index) {
+            handTo(index);
+        }
+    }
+
+    static class ByElement extends Filler {
+        final List<Orders> all = List.of(new Orders());
+
+        @Checkpointed
+        void fail() {
+            handTo(all.get(0).index);
+        }
+    }
+
+    static class ByInterface extends Filler {
+        final Lookup index = new Index();
+
+        @Checkpointed
+        void fail() {
+            handTo(index);
+        }
+    }
+
+    static void fillAndHandOver() {
+        ByElement deep = new ByElement();
+        thrownBy(deep::fail);
+        expect("index deep in the state", deep.all.get(0).index.of("ann", null), "[old]");
+        ByInterface hidden = new ByInterface();
+        thrownBy(hidden::fail);
+        expect("index behind an interface", hidden.index.of("ann", null), "[old]");
+        Index index = new Index();
+        thrownBy(() -> new Filler().byParameter(index));
+        expect("index as an argument", index.of("ann", null), "[old]");
+    }
+
+    static class Account extends Result {
+        @Checkpointed
+        void book(String note) {
+            note(note);
+        }
+    }
+
+    /** Creates its account on demand, and keeps it outside the state as a repository would. */
+    static class Bank {
+        @Ephemeral Account account;
+
+        @Atomic
+        void fail(boolean carries) {
+            account = new Account();
+            account.book("a");
+            account.book("b");
+            throw carries ? new Invalid(account) : new Invalid();
+        }
+    }
+
+    /** Shares its local collections with a task. They are logged because of the cache. */
+    static class Parallel {
+        transient Map<String, String> cache;
+
+        @Checkpointed
+        void fail() {
+            Map<String, Integer> counts = new ConcurrentHashMap<>();
+            List<String> list = Collections.synchronizedList(new ArrayList<>());
+            Deque<String> deque = new ArrayDeque<>();
+            Runnable work = () -> {
+                counts.merge("tea", 1, Integer::sum);
+                list.add("tea");
+                deque.add("tea");
+            };
+            work.run();
+            CompletableFuture.runAsync(work, task -> new Thread(task).start()).join();
             throw new Invalid();
         }
     }
@@ -250,6 +345,7 @@ public class Carried {
             failAround(() -> shared.queue("ann"), () -> shared.queue("bob"));
             expect("concurrent list", shared.buyers.get("rice"), "[ann, bob]");
             repeatAfterAnotherThread(shared);
+            expect("conflicts in local collections", thrownBy(new Parallel()::fail).getSuppressed().length, 0);
             return;
         }
         check("checkpointed", new InMemory()::checkpointed);
@@ -261,6 +357,11 @@ public class Carried {
         check("around journaled calls", effects::aroundJournaled);
         check("atomic and durable", effects::atomic);
         check("command", new Commands()::journaled);
+        fillAndHandOver();
+        Bank bank = new Bank();
+        thrownBy(() -> bank.fail(false));
+        expect("nested calls on a new object", bank.account, "0 []");
+        expect("the same, carried", thrownBy(() -> bank.fail(true)).details, "[2 [a, b]]");
         Names names = new Names();
         thrownBy(names::fail);
         expect("key object", names.counts.keySet().iterator().next() == "ann", true);

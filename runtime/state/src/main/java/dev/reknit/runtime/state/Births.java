@@ -4,6 +4,7 @@ import dev.reknit.runtime.internal.Internal;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Recovery may replay the call, whose stored hash includes the entries.
  *   <li>The call may keep the object in a transient field, where it must not outlast the rollback with its contents.
+ *   <li>A nested call on a new object has written it. That receiver may outlast the rollback in a repository.
  *   <li>A store may have saved the object, and must learn of further writes.
  * </ul>
  *
@@ -42,11 +44,17 @@ public final class Births {
     private boolean mayBeReplayed;
     private boolean usesTransients;
 
+    /** The epoch of the newest scope whose {@link TransientFields} were searched. */
+    private long searchedUpTo;
+
     /** Whether the log may have entries or copies of a new object. */
     private boolean hasLogged;
 
     /** The locks of the durable objects that the call has constructed, and the parts that calls on them have written. */
     private @Nullable Set<Object> lasting;
+
+    /** The new receivers of nested calls, and the new objects that those calls have written. */
+    private @Nullable Set<Object> called;
 
     Births(UndoLog log) {
         this.log = log;
@@ -78,6 +86,15 @@ public final class Births {
         return log == null || logs(collection, log);
     }
 
+    /** Returns whether a collection ends with the call that is being rolled back, so that it can have no conflict. */
+    @Internal
+    public static boolean isTemporary(Marked collection, UndoLog log) {
+        Births births = log.births;
+        return births.isBornSince(log.scopeEpoch(), collection.reknit$birth())
+                && !births.isLasting(collection)
+                && !births.isCalled(collection);
+    }
+
     /** Called by the code of a class that has a transient field for mutable objects. */
     public static void usingTransients(UndoLog log) {
         log.births.usesTransients = true;
@@ -89,10 +106,23 @@ public final class Births {
             long birth = log.epoch() | BORN | (mayBeReplayed ? LOGGED : 0);
             // The code of earlier releases does not report its transient fields.
             current = log.scopes().innermost().hasUseBarriers() ? birth : 0;
+            searchNewScopes();
             knownFor = log.epoch();
             depth = log.depth();
         }
         return this;
+    }
+
+    private void searchNewScopes() {
+        long epoch = log.scopeEpoch();
+        for (int i = log.depth() - 1; i >= 0 && epoch > searchedUpTo && !usesTransients; i--) {
+            LogScope scope = log.scope(i);
+            usesTransients = TransientFields.areReachable(
+                    scope.receiver(),
+                    Objects.requireNonNull(scope.plan()).method().method());
+            epoch = scope.outerEpoch();
+        }
+        searchedUpTo = Math.max(searchedUpTo, log.scopeEpoch());
     }
 
     /** A cache of {@link OpenScopes#mayBeReplayed}. */
@@ -108,13 +138,32 @@ public final class Births {
             hasLogged = true;
             if ((birth & LOGGED) == 0 && !usesTransients && epochOf(birth) < log.scopeEpoch()) {
                 log.scope(log.scopes().lastUpTo(epochOf(birth))).redundant.hasEntriesOfNew = true;
+                noteIfCalled(object);
             }
         }
         return false;
     }
 
+    /** Notes an inner call's write to an object of an outer call, if the inner call's receiver is new too. */
+    private void noteIfCalled(Marked object) {
+        if (log.scopes().innermost().receiver() instanceof Marked self
+                && (isCalled(self) || isBornSince(log.scopes().epochOf(0), self.reknit$birth()))) {
+            called = called != null ? called : Collections.newSetFromMap(new IdentityHashMap<>(4));
+            called.add(self);
+            called.add(object);
+        }
+    }
+
+    private boolean isCalled(Marked object) {
+        return called != null && called.contains(object);
+    }
+
     private boolean isUnloggedSince(long epoch, Marked object, long birth) {
-        return (birth & LOGGED) == 0 && !usesTransients && isBornSince(epoch, birth) && !isLasting(object);
+        return (birth & LOGGED) == 0
+                && !usesTransients
+                && isBornSince(epoch, birth)
+                && !isLasting(object)
+                && !isCalled(object);
     }
 
     boolean isBornSince(long epoch, long birth) {
@@ -207,8 +256,9 @@ public final class Births {
     void clear() {
         usesTransients = false;
         hasLogged = false;
-        if (lasting != null) {
+        if (lasting != null || called != null) {
             lasting = null;
+            called = null;
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
@@ -24,7 +25,9 @@ final class ArrayDequeUndo {
             boolean first = log.takeNumber() != 0;
             int oldSize = (int) log.takeNumber();
             ArrayDeque<?> deque = (ArrayDeque<?>) Objects.requireNonNull(log.takeReference());
-            if (deque.size() > oldSize + 1 && UseLog.keepsOverwritten(deque, log)) {
+            if (deque.size() > oldSize + 1
+                    && !Births.isTemporary((TrackedArrayDeque<?>) deque, log)
+                    && UseLog.keepsOverwritten(deque, log)) {
                 return;
             }
             if (deque.size() > oldSize) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
@@ -98,7 +99,10 @@ final class ArrayListUndo {
             @Nullable Object[] before = (@Nullable Object[]) Objects.requireNonNull(log.takeReference());
             TrackedArrayList<@Nullable Object> list =
                     (TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference());
-            if (this != ADDED || list.size() <= oldSize + 1 || !UseLog.keepsOverwritten(list, log)) {
+            if (this != ADDED
+                    || list.size() <= oldSize + 1
+                    || Births.isTemporary(list, log)
+                    || !UseLog.keepsOverwritten(list, log)) {
                 list.restoreEntry(from, before, oldSize);
             }
         }

@@ -70,7 +70,7 @@ final class ConcurrentUndo extends Undo {
         V after = (V) log.takeReference();
         V before = (V) log.takeReference();
         V restored = map.compute(key, (same, now) -> now == after ? before : now);
-        if (this == COMPUTED && restored != before && restored != null) {
+        if (this == COMPUTED && restored != before && restored != null && !Births.isTemporary(map, log)) {
             UseLog.reportConflict(map, log);
         }
     }
