@@ -34,6 +34,9 @@ final class ConcurrentWrites {
     /** Limits the search in large object graphs. */
     private static final int MAX_FIELDS_IN_PATH = 3;
 
+    /** A method with this many paths is not searched for further callees, since each level multiplies the paths. */
+    private static final int MAX_PATHS = 200;
+
     private final ClassPlan plan;
     private final ClassModel type;
     private final ClassIndex index;
@@ -160,7 +163,7 @@ final class ConcurrentWrites {
             }
             if (each.isWrite() || (each.use.isField() ? each.isElementWritten : StateWrites.isJdkMutator(each.use))) {
                 found.merge(path, underMonitor, Boolean::logicalAnd);
-            } else if (!each.use.isField() && isPlain(each.use)) {
+            } else if (!each.use.isField() && found.size() < MAX_PATHS && isPlain(each.use)) {
                 written(each.use)
                         .forEach((rest, inner) -> found.merge(
                                 path + rest, underMonitor || (inner && each.isOnThis()), Boolean::logicalAnd));

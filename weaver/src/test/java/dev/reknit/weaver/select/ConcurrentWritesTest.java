@@ -10,6 +10,10 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +23,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The build names the methods whose rollback can meet another thread's write, and no others. */
 class ConcurrentWritesTest {
@@ -269,6 +275,30 @@ class ConcurrentWritesTest {
     void nestedCall_isReportedIfItWritesAnotherObjectWithoutAtomic() {
         assertThat(warned(Cart.class, WeaveCode.NESTED_CALL_NOT_ATOMIC)).containsExactly("direct", "inLambda");
         assertThat(warned(Inventory.class, WeaveCode.NESTED_CALL_NOT_ATOMIC)).containsExactly("forward");
+    }
+
+    @Test
+    void wideObjectGraph_isSearchedOnlyInPart(@TempDir Path folder) throws Exception {
+        StringBuilder source = new StringBuilder("class Level4 { void reset() {} }");
+        for (int level = 0; level < 4; level++) {
+            StringBuilder body = new StringBuilder();
+            source.append("class Level").append(level).append(" {");
+            for (int field = 0; field < 150; field++) {
+                source.append("volatile Level%d f%d;".formatted(level + 1, field));
+                body.append("f%d.reset(); f%d = null;".formatted(field, field));
+            }
+            source.append("void reset() {")
+                    .append(body)
+                    .append("} @dev.reknit.Checkpointed void call() { reset(); } }");
+        }
+        Path file = Files.writeString(folder.resolve("Levels.java"), source);
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", file.toString()))
+                .isZero();
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
+            assertThat(warned(loader.loadClass("Level0"), WeaveCode.STATE_WRITTEN_CONCURRENTLY))
+                    .containsExactly("call");
+        }
     }
 
     private static List<String> warned(Class<?> type, WeaveCode code) {
