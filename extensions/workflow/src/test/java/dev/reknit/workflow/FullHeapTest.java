@@ -86,6 +86,18 @@ class FullHeapTest extends VirtualTimeFixture {
     }
 
     @Test
+    void bodyThatFillsTheHeap_isNotReplayedForEver() {
+        job.inBody = FullHeapTest::fillHeap;
+        assertOutcome(RunState.BLOCKED, 1);
+        job.inBody = () -> {};
+        time.advance(Duration.ofMinutes(10));
+        assertThat(job.steps).hasValue(1);
+        Workflows.runs().inState(RunState.BLOCKED).retry();
+        settle();
+        assertThat(job.steps).hasValue(2);
+    }
+
+    @Test
     void errorInAStep_waitsForAnOperator() {
         job.inStep = failing(1, FullHeapTest::fillHeap);
         assertOutcome(RunState.BLOCKED, 1);

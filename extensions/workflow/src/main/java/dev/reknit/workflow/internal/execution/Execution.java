@@ -63,6 +63,7 @@ public final class Execution {
 
     private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
     private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
+    private static final long MAX_HEAP_BLOCK_MILLIS = TimeUnit.MINUTES.toMillis(15);
 
     static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
@@ -714,10 +715,12 @@ public final class Execution {
 
     /**
      * Blocks a run until its next replay, because other code may have filled the heap. If a repeated step has again
-     * left no record, its own outcome may be too large, so the run then waits for an operator.
+     * left no record, its own outcome may be too large, so the run then waits for an operator. So does one that makes
+     * no progress for long, because its own body may fill the heap.
      */
     Halt blockForHeap(OutOfMemoryError error) {
-        return hasEnteredStep && unwritten == null && history.sameBlock(describe(RunReason.NO_HEAP, error)) != null
+        StoredRecord first = history.sameBlock(describe(RunReason.NO_HEAP, error));
+        return first != null && (hasEnteredStep ? unwritten == null : now() - first.time() > MAX_HEAP_BLOCK_MILLIS)
                 ? block("it has thrown an error", error)
                 : blockUntilReplayed(RunReason.NO_HEAP, error);
     }
