@@ -50,6 +50,22 @@ public abstract class SendOrStartSuite extends VirtualTimeFixture {
             Workflows.continueWith(() -> endless(document));
         }
 
+        @Workflow(name = "failsAtEnd")
+        void failsAtEnd(@Key String document) {
+            List<RuntimeException> failures = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                int edit = Workflows.receive("edit", int.class, MINUTE).orElseThrow();
+                try {
+                    write(List.of(edit));
+                } catch (RuntimeException failure) {
+                    failures.add(failure);
+                }
+            }
+            if (!failures.isEmpty()) {
+                throw failures.get(0);
+            }
+        }
+
         @Workflow
         void keyless() {}
 
@@ -188,6 +204,19 @@ public abstract class SendOrStartSuite extends VirtualTimeFixture {
         }
         time.advance(Duration.ofSeconds(10));
         assertWritten(retries ? "[1], [2]" : "[2]");
+    }
+
+    @Test
+    public void retryOfAnEarlierStep_receivesTheLaterMessagesAgain() {
+        collector.beforeWrite = () -> {
+            collector.beforeWrite = () -> {};
+            throw new NullPointerException("bug");
+        };
+        List.of(1, 2, 3).forEach(each -> Workflows.sendOrStart(() -> collector.failsAtEnd("D"), "edit", each));
+        assertWritten("[2], [3]");
+        find("failsAtEnd", "D").forceRetry();
+        assertWritten("[2], [3], [1]");
+        assertThat(find("failsAtEnd", "D").state()).isEqualTo(RunState.DONE);
     }
 
     @Test

@@ -224,11 +224,13 @@ public final class Waits {
             record = replay(position, name);
         }
         if (record == null) {
-            Message message = awaitMessage(request, due, hasAwaitRecord);
-            if (message == null) {
+            byte[] setAside = setAsideQueuedMessage(name);
+            Message message = setAside == null ? awaitMessage(request, due, hasAwaitRecord) : null;
+            byte[] payload = message == null ? setAside : withId(message);
+            if (payload == null) {
                 record = execution.record(position, Kind.TIMEOUT, name, Execution.EMPTY);
             } else {
-                record = execution.record(position, Kind.MESSAGE, name, withId(message));
+                record = execution.record(position, Kind.MESSAGE, name, payload);
                 check.accept(record);
             }
             if (message != null && isQueued(message)) {
@@ -243,6 +245,29 @@ public final class Waits {
             timedOutPosition = position;
         }
         return record;
+    }
+
+    /**
+     * Returns the payload of the next receipt that a retry has set aside, and whose message is stored nowhere else
+     * because it has left its queue; null if there is none.
+     */
+    private byte @Nullable [] setAsideQueuedMessage(String recordName) {
+        List<StoredRecord> receipts = execution.history().setAsideMessages;
+        receipts.removeIf(each -> received.contains(messageId(each.payload())));
+        if (!receipts.isEmpty()) {
+            execution.haltIfOnlyReplaying();
+            Inbox inbox = execution.engine.store().inbox();
+            Set<UUID> stored = new HashSet<>();
+            execution
+                    .accessStore(() -> inbox.list(execution.run.name(), execution.run.key()))
+                    .forEach(each -> stored.add(each.id()));
+            receipts.removeIf(each -> stored.contains(messageId(each.payload())));
+        }
+        return receipts.stream()
+                .filter(each -> each.name().equals(recordName))
+                .findFirst()
+                .map(StoredRecord::payload)
+                .orElse(null);
     }
 
     private static boolean isQueued(Message message) {

@@ -43,6 +43,9 @@ public final class Replay {
     /** The outcomes of the steps that were set aside and have not been called again, by position. */
     private final Map<Integer, StoredRecord> setAside = new TreeMap<>();
 
+    /** The receipts of messages that were set aside, oldest first. The execution removes those that it cannot use. */
+    public final List<StoredRecord> setAsideMessages = new ArrayList<>();
+
     /** For each step that {@link #bringForward} has moved, the position whose place it has taken. */
     private final Map<Integer, Integer> places = new HashMap<>();
 
@@ -78,6 +81,8 @@ public final class Replay {
                 toReplay.stream().takeWhile(each -> each.position() != position).count();
         List<StoredRecord> tail = toReplay.subList(index, toReplay.size());
         tail.stream().filter(Replay::isOutcome).forEach(each -> setAside.put(each.position(), each));
+        setAsideMessages.addAll(
+                0, tail.stream().filter(each -> each.kind() == Kind.MESSAGE).toList());
         tail.clear();
     }
 
