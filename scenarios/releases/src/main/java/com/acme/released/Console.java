@@ -136,6 +136,10 @@ public final class Console {
             case "tour-result" ->
                 String.valueOf(Deliveries.find("tour", with[0]).await(Duration.ofMinutes(5)));
             case "delivery-state" -> Deliveries.state(with[0], with[1]);
+            case "serve-edits" -> done(() -> Workflows.serve(Edits.class));
+            case "edit" -> Edits.send(with[0], with[1], Integer.parseInt(with[2]));
+            case "starve" -> done(() -> Edits.starve(with[0]));
+            case "index-status" -> Edits.status(with[0]);
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

@@ -49,7 +49,9 @@ public final class Freeze {
             Map.entry("batches", Freeze::batches),
             Map.entry("shared-batches", freeze -> freeze.inSharedStore(freeze::batches)),
             Map.entry("shelves", Freeze::shelves),
-            Map.entry("shared-shelves", freeze -> freeze.inSharedStore(freeze::shelves)));
+            Map.entry("shared-shelves", freeze -> freeze.inSharedStore(freeze::shelves)),
+            Map.entry("queues", Freeze::queues),
+            Map.entry("shared-queues", freeze -> freeze.inSharedStore(freeze::queues)));
 
     private static final Pattern ANNOTATION_PACKAGES = Pattern.compile("dev/reknit/(preset/)?\\w+\\.class");
 
@@ -368,6 +370,20 @@ public final class Freeze {
         application.awaitResult("delivery-state stop retried1", "DONE");
         application.awaitResult("delivery-state stop retried2", "WAITING");
         application.awaitResult("delivery-state tour retried", "WAITING");
+    }
+
+    /**
+     * Leaves messages of {@code sendOrStart}: one that a continued run has received, one that its run has ignored, and
+     * three behind a run that a full heap has blocked. That run comes last, so that it is not replayed before the kill.
+     */
+    private void queues(String... settings) throws IOException {
+        try (Application application = start(settings)) {
+            application.run("serve-edits", "edit open a 2", "edit ignored b 0");
+            application.awaitResult("index-status open", "WAITING RECEIVING 0");
+            application.awaitResult("index-status ignored", "DONE STOPPED 1");
+            application.run("starve blocked", "edit blocked c 1", "edit blocked d 2", "edit blocked e 9");
+            application.awaitResult("index-status blocked", "BLOCKED STOPPED 3");
+        }
     }
 
     private interface Fixture {

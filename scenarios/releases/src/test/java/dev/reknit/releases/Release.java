@@ -62,6 +62,10 @@ record Release(Path folder) {
         return frozen().stream().filter(each -> each.has("shelves")).toList();
     }
 
+    static List<Release> withQueues() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("queues")).toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
     }
