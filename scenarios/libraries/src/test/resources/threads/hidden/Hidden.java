@@ -38,6 +38,20 @@ public class Hidden {
         }
     }
 
+    /** No barrier reports the reads of a public field. */
+    static class Open {
+        public final AtomicInteger count = new AtomicInteger();
+
+        @Checkpointed
+        void fail() {
+            for (int i = 0; i < 20; i++) {
+                Library.incrementAll(List.of(new AtomicInteger()));
+            }
+            Library.incrementAll(List.of(count));
+            throw new NoSuchElementException();
+        }
+    }
+
     interface Step {
         void run(Hidden on) throws Exception;
     }
@@ -102,6 +116,12 @@ public class Hidden {
         });
         fail("timed", true, it -> it.stock.sellTimed());
         fail("thrown", true, it -> it.stock.sellAndThrow());
+        Open open = new Open();
+        try {
+            open.fail();
+        } catch (NoSuchElementException failure) {
+            System.out.println("open: " + open.count);
+        }
         System.out.println("large: " + new Large().fill());
     }
 }

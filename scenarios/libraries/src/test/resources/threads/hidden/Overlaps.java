@@ -88,7 +88,7 @@ public class Overlaps {
             it.fail(step);
         } catch (IllegalStateException failure) {
             System.out.println(name + ": " + failure.getSuppressed().length + " " + Arrays.toString(it.tally.slots)
-                    + it.tally.keys + it.tally.count);
+                    + it.tally.keys + it.tally.count + (it.window.isEmpty() ? "" : it.window));
         }
     }
 
@@ -110,6 +110,10 @@ public class Overlaps {
         print("later removal", it -> {
             it.tally.add(0, 1);
             beside(() -> it.tally.keys.remove("k0"));
+        });
+        print("refilled memo", it -> {
+            it.counters.computeIfAbsent(1, any -> new AtomicLong());
+            beside(() -> it.counters.put(1, new AtomicLong()));
         });
         print("own array", it -> {
             it.tally.useOwnArray();
@@ -151,6 +155,7 @@ public class Overlaps {
                 it.window.put(i, i);
                 it.window.remove(i - 5);
             }
+            beside(() -> it.window.put(-10, 1));
         });
         Meter[] meters = new Meter[100];
         Arrays.setAll(meters, any -> new Meter());

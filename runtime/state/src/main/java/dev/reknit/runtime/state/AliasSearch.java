@@ -82,6 +82,12 @@ final class AliasSearch {
         extraOperands++;
     }
 
+    /** Notes an object from which the call may read at any time. */
+    void readWithoutBarrier(WatchedObject object) {
+        object.indirectReads = Integer.MAX_VALUE / 2;
+        extraOperands = Math.max(extraOperands, MAX_OPERANDS / 2);
+    }
+
     void usedDirectly(WatchedObject object) {
         if (object.indirectReads > 0) {
             object.indirectReads--;

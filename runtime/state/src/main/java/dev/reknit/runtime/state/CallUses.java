@@ -179,6 +179,7 @@ final class CallUses {
         WatchedObject found = find(object);
         if (found != null) {
             found.isRead = true;
+            aliases.readWithoutBarrier(found);
         }
     }
 

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * key that the call writes.
  */
 final class WatchedObject {
-    /** The number of keys, beyond the size of its copy, after which a map is compared as a whole. */
-    private static final int FREE_KEYS = 4096;
-
     final Object object;
     final ThreadTraits traits;
     final List<WatchedSlot> slots = new ArrayList<>(1);
@@ -26,6 +23,11 @@ final class WatchedObject {
     final @Nullable ConcurrentMap<Object, Object> map;
 
     private Map<Object, WatchedSlot> keys = Map.of();
+
+    /** The keys that were absent when they got their slots, since the newest copy; null if there are none. */
+    private @Nullable List<Object> inserted;
+
+    private int insertedAfterPruning;
 
     /** Whether a window has covered all keys of the map. From then on, all windows do. */
     private boolean isWrittenWhole;
@@ -75,6 +77,8 @@ final class WatchedObject {
     /** Continues from the copy of a nested scope. */
     void copiedAgain(List<Saved<?, ?>> copy, long now) {
         observe(now);
+        inserted = null;
+        insertedAfterPruning = 0;
         List<Saved<?, ?>> slices = slices(copy);
         for (int i = 0; slices.size() == slots.size() && i < slots.size(); i++) {
             slots.get(i).reset(slices.get(i));
@@ -85,14 +89,13 @@ final class WatchedObject {
     @Nullable
     WatchedSlot slotOf(Object key, long now) {
         ConcurrentMap<Object, Object> entries = map;
-        if (entries == null
-                || isWrittenWhole
-                || keys.size() > FREE_KEYS + slots.get(0).last.size()
-                || isSortedByComparator()
-                || !CopyRules.isStable(key)) {
+        if (entries == null || isWrittenWhole || isSortedByComparator() || !CopyRules.isStable(key)) {
             return null;
         }
         keys = keys.isEmpty() ? new HashMap<>() : keys;
+        if (!keys.containsKey(key) && !entries.containsKey(key)) {
+            noteInsertion(key, entries);
+        }
         return keys.computeIfAbsent(key, any -> {
             ValueCodec<Object, MapCodec.Entries> codec = new ValueCodec<>(
                     same -> MapCodec.Entries.of(key, entries.get(key)),
@@ -102,6 +105,17 @@ final class WatchedObject {
             slot.foreignAt = now; // The value may differ from that in the snapshot.
             return slot;
         });
+    }
+
+    /** Drops the slots of inserted keys that are absent again, so that a loop over a bounded map needs bounded memory. */
+    private void noteInsertion(Object key, Map<Object, Object> entries) {
+        inserted = inserted == null ? new ArrayList<>() : inserted;
+        if (inserted.size() > 2 * insertedAfterPruning) {
+            inserted.removeIf(each -> !entries.containsKey(each)
+                    && keys.computeIfPresent(each, (same, slot) -> slot.openWindows > 0 ? slot : null) == null);
+            insertedAfterPruning = inserted.size();
+        }
+        inserted.add(key);
     }
 
     /** Keys that are not equal may then stand for the same entry. */

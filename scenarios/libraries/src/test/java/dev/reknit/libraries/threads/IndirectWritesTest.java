@@ -31,6 +31,7 @@ class IndirectWritesTest {
                         "beyond the search: 1 [1, 2, 3][1, 2]1[]{}",
                         "timed: 1 [1, 2, 3][1, 2]0[]{tea=2}",
                         "thrown: 1 [1, 2, 3][1, 2]0[]{tea=2}",
+                        "open: 0",
                         "large: 1");
         assertThat(application.run(Setup.PLUGIN, "com.acme.Overlaps", "overlaps", "-Xmx48m"))
                 .containsExactly(
@@ -38,13 +39,14 @@ class IndirectWritesTest {
                         "before a second element: 0 [0, 10]{k1=10}0",
                         "opposite amounts: 1 [0, 0]{k0=0}0",
                         "later removal: 0 [0, 0]{}0",
+                        "refilled memo: 0 [0, 0]{}0",
                         "own array: 0 [10, 0]{k0=10}0",
                         "own object: 0 [0, 0]{}0",
                         "own adder: 0 [0, 0]{}0",
                         "monitor of a waiting thread: 0 [0, 0]{}0",
                         "lock of a waiting thread: 0 [0, 0]{}0",
                         "composed function in a loop: 0 [0, 0]{}0",
-                        "many keys: 0 [0, 0]{}0",
+                        "many keys: 0 [0, 0]{}0{-10=1}",
                         "many nested calls: 0 [0, 0]{}0");
     }
 }

@@ -227,7 +227,8 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             return entries.trackReturned(known);
         }
         UndoLog log = UndoLog.current();
-        V value = super.computeIfAbsent(key, same -> beforeStoring(key, null, mapping.apply(same), log));
+        V value = super.computeIfAbsent(
+                key, same -> beforeStoring(key, null, mapping.apply(same), /* isComputed= */ false, log));
         if (value == null) {
             return null;
         }
@@ -241,7 +242,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         UndoLog log = UndoLog.current();
         V value = super.computeIfPresent(key, (same, now) -> {
             V next = remapping.apply(same, entries.trackReturned(now));
-            return beforeStoring(key, now, next, log);
+            return beforeStoring(key, now, next, /* isComputed= */ true, log);
         });
         entries.reportWrite(key, log);
         return value;
@@ -254,7 +255,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         UndoLog log = UndoLog.current();
         V value = super.compute(key, (same, now) -> {
             V next = remapping.apply(same, now == null ? null : entries.trackReturned(now));
-            return beforeStoring(key, now, next, log);
+            return beforeStoring(key, now, next, /* isComputed= */ true, log);
         });
         entries.reportWrite(key, log);
         return value;
@@ -268,7 +269,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         UndoLog log = UndoLog.current();
         V merged = super.compute(key, (same, now) -> {
             V next = now == null ? value : remapping.apply(entries.trackReturned(now), value);
-            return beforeStoring(key, now, next, log);
+            return beforeStoring(key, now, next, /* isComputed= */ true, log);
         });
         entries.reportWrite(key, log);
         return merged;
@@ -304,10 +305,11 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     // ---- logging and counting
 
     /** Logs and counts a computed value before it is stored, while the key is locked. Returns that value. */
-    private @Nullable V beforeStoring(K key, @Nullable V now, @Nullable V next, @Nullable UndoLog log) {
+    private @Nullable V beforeStoring(
+            K key, @Nullable V now, @Nullable V next, boolean isComputed, @Nullable UndoLog log) {
         entries.noteValue(key, next);
         if (log != null && now != next) {
-            logAndCount(key, now, next, /* isComputed= */ true, log);
+            logAndCount(key, now, next, isComputed, log);
         } else {
             countChange(now, next);
         }
