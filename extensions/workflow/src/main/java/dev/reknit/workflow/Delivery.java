@@ -6,7 +6,7 @@ public enum Delivery {
      * does, {@code WORKFLOW_MESSAGE_UNREAD} or {@code WORKFLOW_MESSAGE_EXPIRED} reports the message.
      */
     ACCEPTED,
-    /** A message with the same name and id was already sent to the run, so this one was dropped. */
+    /** A message with the same name and id has been received or still waits for that, so this one was dropped. */
     DUPLICATE,
     /**
      * The run has ended without this message, and receives it only if it has failed and is retried. To reach the next

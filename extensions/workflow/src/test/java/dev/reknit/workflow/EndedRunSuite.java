@@ -25,16 +25,13 @@ public abstract class EndedRunSuite extends VirtualTimeFixture {
     static final class Shop {
         volatile boolean declines = true;
 
-        @Workflow(name = "vote", keep = "1s")
+        @Workflow(name = "vote")
         void vote(@Key String id, int rounds) {
             Workflows.receive("vote", String.class, HOUR).orElseThrow();
             if (rounds > 1) {
                 Workflows.continueWith(() -> vote(id, rounds - 1));
             }
         }
-
-        @Workflow(name = "invoice")
-        void invoice(@Key String id) {}
 
         @Workflow(name = "order", keep = "1m", restartFailed = true)
         void order(@Key String id) {
@@ -71,7 +68,7 @@ public abstract class EndedRunSuite extends VirtualTimeFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    public void repeatedMessage_withTheShortestKeep_isADuplicateOnlyIfTheEndedRunHasReceivedIt(boolean inTransaction) {
+    public void repeatedMessage_isADuplicateOnlyIfTheEndedRunHasReceivedIt(boolean inTransaction) {
         List.of("continued", "received", "unread").forEach(each -> vote(each, inTransaction));
         assertThat(start(() -> shop.vote("k", 2)).state()).isEqualTo(RunState.DONE);
 
@@ -79,15 +76,6 @@ public abstract class EndedRunSuite extends VirtualTimeFixture {
                 .containsOnly(Delivery.DUPLICATE);
         assertThat(Stream.of("unread", "late", "late").map(each -> vote(each, inTransaction)))
                 .containsOnly(Delivery.RUN_ENDED);
-    }
-
-    /** A webhook that refunds a payment after {@code RUN_ENDED} must not refund its redelivery. */
-    @Test
-    public void repeatedMessage_isADuplicateWhileTheEndedRunIsRetained() {
-        Workflows.send("invoice", "k", "paid", true, "unread");
-        start(() -> shop.invoice("k"));
-        assertThat(Stream.of("unread", "late", "late").map(each -> Workflows.send("invoice", "k", "paid", true, each)))
-                .containsExactly(Delivery.DUPLICATE, Delivery.RUN_ENDED, Delivery.DUPLICATE);
     }
 
     @ParameterizedTest

@@ -136,22 +136,20 @@ final class PostgresInbox implements RunStore.Inbox {
                 || (again && Sql.number(connection, own, store, message.id(), message.sent(), payload.bytes()) > 0)) {
             return result[1] ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
         }
-        return result[1] && !isDuplicateAfterEnd(connection, message) ? Delivery.RUN_ENDED : Delivery.DUPLICATE;
+        return result[1] && !wasReceived(connection, message) ? Delivery.RUN_ENDED : Delivery.DUPLICATE;
     }
 
     /** Uses only the given connection, because the pool of a transaction may have no second one. */
-    private boolean isDuplicateAfterEnd(Connection connection, Message message) throws SQLException {
+    private boolean wasReceived(Connection connection, Message message) throws SQLException {
         String retired = "select count(*) from reknit_message where store = ? and id = ? and name <> ?";
         if (Sql.number(connection, retired, store, message.id(), message.name()) > 0) {
             return true;
         }
         List<StoredRun> run = runs.select(connection, message.name(), message.key());
         return !run.isEmpty()
-                && (run.get(0).rejectsUnreadIdsAt(message.sent())
-                        || Operations.unread(
-                                        List.of(message),
-                                        payloads.history(connection, run.get(0), Integer.MAX_VALUE, false))
-                                .isEmpty());
+                && Operations.unread(
+                                List.of(message), payloads.history(connection, run.get(0), Integer.MAX_VALUE, false))
+                        .isEmpty();
     }
 
     @Override

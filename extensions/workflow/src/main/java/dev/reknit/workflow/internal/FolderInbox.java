@@ -39,9 +39,6 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
         if (run == null || !run.state().hasEnded()) {
             return isNew ? Delivery.ACCEPTED : Delivery.DUPLICATE;
         }
-        if (run.rejectsUnreadIdsAt(message.sent())) {
-            return isNew ? Delivery.RUN_ENDED : Delivery.DUPLICATE;
-        }
         boolean wasReceived = !isNew
                 && store.read(
                         shard,

@@ -55,15 +55,6 @@ public record StoredRun(
         return name + "#" + version;
     }
 
-    /**
-     * Returns whether this ended run rejects the ids of its unread messages as duplicates at a time. It stops a second
-     * before it expires, and so at once with the shortest {@code keep}, where a sender retries to reach the next run.
-     */
-    @Internal
-    public boolean rejectsUnreadIdsAt(long time) {
-        return time < due - 1000;
-    }
-
     @Internal
     public StoredRun withVersion(int other) {
         return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
