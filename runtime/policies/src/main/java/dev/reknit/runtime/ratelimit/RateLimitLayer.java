@@ -73,7 +73,7 @@ final class RateLimitLayer implements Layer {
         if (reserve != null) {
             isLate = outcome == Limit.TAKEN && now() - requestedAt > nanosBeforeReserve;
             if (outcome != Limit.TAKEN) {
-                reserve.noteRejection(now());
+                reserve.noteRejection(run, now());
             }
         }
         policy.admitOrReject(outcome);
@@ -162,7 +162,7 @@ final class RateLimitLayer implements Layer {
     @Override
     public long after() {
         if (isLate && policy.attemptReserve != null && run.failure() instanceof TimeoutException) {
-            policy.attemptReserve.enforce(now());
+            policy.attemptReserve.enforce(run, now());
         }
         policy.ended(run);
         return PASS;

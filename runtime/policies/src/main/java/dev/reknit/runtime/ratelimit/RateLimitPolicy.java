@@ -73,7 +73,7 @@ final class RateLimitPolicy implements Policy {
         scope = new CallScope(name(), limit.scope(), limit.name(), context);
         maxWaitNanos = Math.min(RateLimitNumbers.LONGEST_NANOS, Nanos.of(limit.maxWait(), limit.maxWaitUnit()));
         attemptReserve = maxWaitNanos > 0 && options.containsKey(RetryLinks.PERMIT_WAIT_NANOS)
-                ? new AttemptReserve(options)
+                ? new AttemptReserve(options, scope)
                 : null;
         maxKeys = limit.maxKeys();
         shared = limit.shared();

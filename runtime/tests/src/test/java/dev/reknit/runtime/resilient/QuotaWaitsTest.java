@@ -7,8 +7,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.Classifier;
 import dev.reknit.Classify;
+import dev.reknit.Key;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
 import dev.reknit.Retry;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,15 +75,30 @@ class QuotaWaitsTest {
     }
 
     @Test
+    void overloadOfOneKey_leavesThePeakOfAnotherAnswered() {
+        for (int i = 0; i < 450; i++) {
+            var unused = time.schedule(ofMillis(70L * i).toNanos(), () -> {
+                var unusedCall = getFor("overloaded");
+            });
+        }
+        time.advance(ofSeconds(15));
+        assertPeakIsAnswered(150, () -> getFor("other"));
+    }
+
+    @Test
     void stagesWithoutATimeout_waitForMaxWait() {
         Reknit.configuration().set("Timeout/enabled", "false");
         assertPeakIsAnswered(300);
     }
 
     private void assertPeakIsAnswered(int size) {
+        assertPeakIsAnswered(size, this::getLater);
+    }
+
+    private void assertPeakIsAnswered(int size, Supplier<CompletableFuture<String>> call) {
         List<CompletableFuture<String>> calls = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            calls.add(getLater());
+            calls.add(call.get());
             time.advance(ofMillis(80));
         }
         time.advance(ofSeconds(40));
@@ -180,6 +198,12 @@ class QuotaWaitsTest {
     @Resilient(timeout = 2_000, callTimeout = 4_000)
     @RateLimit(name = "server", value = 10, maxWait = 30_000)
     CompletableFuture<String> getLater() {
+        return answerLater();
+    }
+
+    @Resilient(timeout = 2_000, callTimeout = 4_000, scope = BreakerScope.KEY)
+    @RateLimit(value = 10, maxWait = 30_000, scope = BreakerScope.KEY)
+    CompletableFuture<String> getFor(@Key String tenant) {
         return answerLater();
     }
 
