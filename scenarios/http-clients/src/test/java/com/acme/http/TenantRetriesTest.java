@@ -108,10 +108,14 @@ class TenantRetriesTest {
 
     @Test
     void threadLocalHasAnAccessor_retryHasTheCallersTenant() {
-        ContextRegistry.getInstance().registerThreadLocalAccessor("tenant", TENANT);
+        // Not TENANT: a worker that is still in its attempt when the accessor is removed keeps the value for ever.
+        ThreadLocal<String> propagated = new ThreadLocal<>();
+        ExchangeFilterFunction filter =
+                edit(request -> request.header("Tenant", Objects.requireNonNullElse(propagated.get(), "default")));
+        ContextRegistry.getInstance().registerThreadLocalAccessor("tenant", propagated);
+        propagated.set("acme");
         try {
-            assertThat(put(builder().filter(edit(request -> request.header("Tenant", tenant()))), server.url("/third")))
-                    .isEqualTo("okv1");
+            assertThat(put(builder().filter(filter), server.url("/third"))).isEqualTo("okv1");
         } finally {
             ContextRegistry.getInstance().removeThreadLocalAccessor("tenant");
         }
@@ -129,6 +133,20 @@ class TenantRetriesTest {
                 server.url("/third"));
 
         assertThat(sent("/third", "Token")).containsExactly("1", "2", "3").isEqualTo(sent("/third", "traceparent"));
+    }
+
+    @Test
+    void filterDropsARenewedHeader_retryLacksIt() {
+        AtomicInteger attempts = new AtomicInteger();
+        ExchangeFilterFunction once = edit(request -> {
+            if (attempts.incrementAndGet() == 1) {
+                request.header("Token", "1");
+            }
+        });
+
+        put(builder().filter(once), server.url("/third"));
+
+        assertThat(sent("/third", "Token")).containsExactly("1", null, null);
     }
 
     @Test

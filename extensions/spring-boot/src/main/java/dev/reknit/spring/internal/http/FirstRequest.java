@@ -28,17 +28,25 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
     /**
      * Adds the headers and cookies that a retry lacks, if it has the same server, method and path. Otherwise, either
      * request may be a filter's own, such as one for a token.
+     *
+     * @param renewed the headers that do not depend on the thread, so that a filter omits them on purpose
      */
-    ClientRequest complete(ClientRequest retry) {
+    ClientRequest complete(ClientRequest retry, Set<String> renewed) {
         if (!server(retry).equals(server(request))
                 || !retry.method().equals(request.method())
                 || !Objects.equals(retry.url().getRawPath(), request.url().getRawPath())) {
             return retry;
         }
-        return ClientRequest.from(retry)
-                .headers(headers -> request.headers().forEach(headers::putIfAbsent))
-                .cookies(cookies -> request.cookies().forEach(cookies::putIfAbsent))
-                .build();
+        ClientRequest.Builder completed = ClientRequest.from(retry);
+        request.headers().forEach((name, values) -> {
+            if (!renewed.contains(name)) {
+                completed.headers(headers -> headers.putIfAbsent(name, values));
+            }
+        });
+        if (!renewed.contains(HttpHeaders.COOKIE)) {
+            completed.cookies(cookies -> request.cookies().forEach(cookies::putIfAbsent));
+        }
+        return completed.build();
     }
 
     /**

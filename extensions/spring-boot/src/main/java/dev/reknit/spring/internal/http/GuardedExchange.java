@@ -188,7 +188,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
                 first = new FirstRequest(filtered, replacesBody);
                 return client.exchange(filtered);
             }
-            ClientRequest retry = original.complete(filtered);
+            ClientRequest retry = original.complete(filtered, call.guard.renewedHeaders());
             Pass before = previous;
             String difference =
                     before == null ? null : original.difference(retry, replacesBody, call.guard.renewedHeaders());
@@ -211,6 +211,9 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         private void returned(@Nullable ClientResponse response, @Nullable Throwable thrown) {
+            if (response != null && sent.get() > 0 && !attempt.isObserved()) {
+                attempt.observed(response); // A filter has replaced the request.
+            }
             Object seen = thrown != null ? attempt.failed(thrown) : response != null ? response : HttpCall.NO_RESPONSE;
             unclaimed.set(seen instanceof ClientResponse open ? open : null);
             Pass before = previous;

@@ -26,7 +26,8 @@ import reactor.core.publisher.Mono;
  */
 public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction later)
         implements ExchangeFilterFunction {
-    private static final ExchangeFilterFunction LAST = (request, next) -> send(request, request, next);
+    private static final ExchangeFilterFunction LAST =
+            (request, next) -> observe(request, same -> send(same, same, next));
 
     private static final String REACTOR = "org.springframework.http.client.reactive.ReactorClientHttpConnector";
 
@@ -55,7 +56,7 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
     public ExchangeFilterFunction andThen(ExchangeFilterFunction after) {
         ExchangeFilterFunction added = after;
         if (after == LAST) {
-            added = (request, next) -> next.exchange(request);
+            added = GuardedFilter::observe;
         } else if (isLoadBalancer(after)) {
             added = (request, next) -> after.filter(FirstRequest.withService(request), next);
         }
@@ -82,13 +83,22 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
         });
     }
 
-    /** Sends a request of an attempt, records its outcome, and ends its body if that falls silent. */
     private static Mono<ClientResponse> send(ClientRequest original, ClientRequest filtered, ExchangeFunction next) {
-        if (!(original.attributes().get(HttpCall.ATTEMPT) instanceof GuardedExchange.Pass pass)) {
-            return next.exchange(filtered);
+        return original.attributes().get(HttpCall.ATTEMPT) instanceof GuardedExchange.Pass pass
+                ? pass.send(filtered, next)
+                : next.exchange(filtered);
+    }
+
+    /**
+     * Records the outcome of the caller's request, and ends its body if that falls silent. A request that a filter has
+     * created lacks the attribute: its failure does not show whether the caller's request was executed.
+     */
+    private static Mono<ClientResponse> observe(ClientRequest request, ExchangeFunction next) {
+        if (!(request.attributes().get(HttpCall.ATTEMPT) instanceof GuardedExchange.Pass pass)) {
+            return next.exchange(request);
         }
         HttpCall.Attempt attempt = pass.attempt;
-        return pass.send(filtered, next)
+        return next.exchange(request)
                 .map(response -> watched(response, attempt.call()))
                 .doOnNext(attempt::observed)
                 .doOnError(WebClientRequestException.class, failure -> {

@@ -231,6 +231,10 @@ final class HttpCall {
             }
         }
 
+        boolean isObserved() {
+            return failure != null || response != NO_RESPONSE;
+        }
+
         /** Makes this attempt the latest again, because the next one has sent nothing. */
         void restore() {
             latest = this;
