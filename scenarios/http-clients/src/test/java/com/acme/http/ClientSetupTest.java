@@ -93,6 +93,20 @@ class ClientSetupTest {
     }
 
     @Test
+    void earlierApplicationHadNoPolicies_nextOneIsGuarded() {
+        Client client = Client.of("template", ReknitHttp.guard(new RestTemplate()));
+        Reknit.configuration().set("reknit/enabled", "false");
+        try {
+            with("enabled=true").run(context -> client.get(server.url("/200")));
+        } finally {
+            Reknit.configuration().remove("reknit/enabled");
+        }
+
+        with("enabled=true")
+                .run(context -> assertThat(client.get(server.url("/third"))).isEqualTo("ok"));
+    }
+
+    @Test
     void modeIsUnknown_failsTheStart() {
         with("mode=lax")
                 .run(context -> assertThat(context)
@@ -211,6 +225,26 @@ class ClientSetupTest {
         assertThat(server.requests("/200"))
                 .extracting(headers -> String.join(",", headers.get("Token")))
                 .containsExactly("1", "2", "3,2");
+    }
+
+    @Test
+    void firstInterceptorOfAUsedTemplateIsPutBackOrWrapped_stillRuns() {
+        RestTemplate template = ReknitHttp.guard(new RestTemplate());
+        List<ClientHttpRequestInterceptor> interceptors = template.getInterceptors();
+        Runnable send = () -> template.getForObject(server.url("/200"), String.class);
+        interceptors.add(token("user"));
+        send.run();
+
+        ClientHttpRequestInterceptor usual = interceptors.set(0, token("admin"));
+        send.run();
+        interceptors.set(0, usual);
+        send.run();
+        interceptors.set(0, interceptors.get(0)::intercept);
+        send.run();
+
+        assertThat(server.requests("/200"))
+                .extracting(headers -> headers.get("Token"))
+                .containsExactly(List.of("user"), List.of("admin"), List.of("user"), List.of("user"));
     }
 
     private static ClientHttpRequestInterceptor token(String value) {

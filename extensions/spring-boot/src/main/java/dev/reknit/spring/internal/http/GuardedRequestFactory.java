@@ -66,7 +66,7 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
 
     /** Makes this object the first of the interceptors. */
     void precede(List<ClientHttpRequestInterceptor> interceptors) {
-        interceptors.removeIf(GuardedRequestFactory.class::isInstance);
+        interceptors.removeIf(each -> each instanceof GuardedRequestFactory || each instanceof GuardedTemplate.Head);
         interceptors.add(0, this);
     }
 

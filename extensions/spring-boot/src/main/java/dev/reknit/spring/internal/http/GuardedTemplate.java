@@ -1,13 +1,18 @@
 package dev.reknit.spring.internal.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInitializer;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.web.client.RestTemplate;
 
@@ -27,6 +32,27 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
     /** A view of the interceptors when the guard was last the first of them, which a change of their number ends. */
     @GuardedBy("this")
     private List<ClientHttpRequestInterceptor> view = List.of();
+
+    @GuardedBy("this")
+    private @Nullable Head head;
+
+    /**
+     * The guard's entry among the interceptors. The application takes it for its own first one, and may wrap it or put
+     * it back later. Once it is overwritten, it therefore stands for the interceptor that was removed with it.
+     */
+    static final class Head implements ClientHttpRequestInterceptor {
+        private volatile ClientHttpRequestInterceptor target;
+
+        private Head(GuardedRequestFactory guard) {
+            target = guard;
+        }
+
+        @Override
+        public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+                throws IOException {
+            return target.intercept(request, body, execution);
+        }
+    }
 
     private GuardedTemplate(RestTemplate template) {
         this.template = template;
@@ -68,11 +94,15 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
                 || OF_TESTS.contains(template.getUriTemplateHandler().getClass().getName())) {
             request.getAttributes().put(HttpCall.ATTEMPT, false);
         } else if (!interceptors.isEmpty()) {
-            if (hasOverwrittenGuard()) {
+            if (head != null && hasOverwrittenGuard()) {
                 // The application does not know of the guard, and means the first of its own interceptors.
-                interceptors.set(1, interceptors.set(0, guarded));
-            } else if (!guarded.equals(interceptors.get(0))) {
+                ClientHttpRequestInterceptor set = interceptors.remove(0);
+                head.target = interceptors.set(0, set instanceof Head earlier ? earlier.target : set);
+            }
+            if (head == null || !head.equals(interceptors.get(0)) || !guarded.equals(head.target)) {
                 guarded.precede(interceptors);
+                head = new Head(guarded);
+                interceptors.set(0, head);
             }
             view = interceptors.subList(0, interceptors.size());
         }
@@ -82,9 +112,7 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
     @GuardedBy("this")
     private boolean hasOverwrittenGuard() {
         try {
-            return view.size() > 1
-                    && !(view.get(0) instanceof GuardedRequestFactory)
-                    && view.stream().noneMatch(GuardedRequestFactory.class::isInstance);
+            return view.size() > 1 && !view.contains(head);
         } catch (ConcurrentModificationException restructured) {
             return false;
         }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.Setting;
 import dev.reknit.spring.internal.http.ServerGuard.Payload;
 import dev.reknit.spring.internal.http.ServerGuard.Variant;
 import dev.reknit.spring.internal.settings.HttpSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,9 +35,9 @@ public final class HttpServers {
 
     private record Current(List<Setting> settings, Set<String> configurations, Map<Variant, ServerGuard> guards) {}
 
-    /** Applies the settings of an application. Each change of them must be another list. */
+    /** Applies the settings of an application. Guards are then built again, since other sources may have changed. */
     public static void reconfigure(List<Setting> settings) {
-        inForce = settings;
+        inForce = new ArrayList<>(settings);
     }
 
     public static List<Setting> inForce() {
