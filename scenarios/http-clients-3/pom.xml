@@ -18,7 +18,9 @@
         <junit.version>5.12.2</junit.version>
         <logback.version>1.5.20</logback.version>
         <!-- The tests upload more than the heap. -->
-        <argLine>-Xmx128m -Dsun.net.httpserver.nodelay=true</argLine>
+        <argLine>-Xmx128m -XX:+ExitOnOutOfMemoryError -Dsun.net.httpserver.nodelay=true</argLine>
+        <!-- The differential test needs most of that heap for itself. -->
+        <reuseForks>false</reuseForks>
     </properties>
 
     <dependencyManagement>
