@@ -122,6 +122,9 @@ public final class CallChanges implements ChangedObjects {
         foundChange = false;
         try {
             log.changedSince(from, this);
+            if (pending.shared != null && foundChange) {
+                pending.shared.noteCall(log, from);
+            }
         } catch (Throwable exhausted) {
             changedAnything();
         }

@@ -18,7 +18,9 @@ import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +54,9 @@ public final class ForeignChanges {
     /** Unlike the pending changes, these stay known if a commit fails, or the whole state has to be saved. */
     private final ChangedParts edits = ChangedParts.nothing();
 
+    /** What calls outside of transactions have written since the last commit. No rollback follows if it fails. */
+    private final List<Object> callWrites = new ArrayList<>(0);
+
     /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
 
@@ -84,7 +89,7 @@ public final class ForeignChanges {
         this.state = state;
         this.pending = state.pending();
         this.verifications = verifications;
-        pending.uncommittedEdits = edits;
+        pending.shared = this;
         this.patch = new GraphPatch(
                 state.table(), object.types(), Objects.requireNonNull(object.object()), object.lock(), independent);
     }
@@ -194,6 +199,7 @@ public final class ForeignChanges {
     /** Notes that the database has all records and files that were written so far. */
     public void committed() {
         edits.clear();
+        callWrites.clear();
         highestCommitted = highestWritten;
         committedPosition = Math.max(committedPosition, state.object().log().last());
     }
@@ -231,6 +237,9 @@ public final class ForeignChanges {
                 this::isReported,
                 () -> hasBase ? readStored() : null,
                 isIntact);
+        if (!isIntact) {
+            local.resetWithHolders(callWrites);
+        }
         return new LiveParts(table, objects, constructed, returned::replaced, local);
     }
 
@@ -238,6 +247,28 @@ public final class ForeignChanges {
     public boolean mayHaveEdits() {
         boolean unused = state.watchList().suspend(state::compareBeforeCall);
         return pending.hasUnlogged();
+    }
+
+    /** Returns whether a change outside of calls has been found since the last commit. */
+    public boolean hasUncommittedEdits() {
+        return !edits.isEmpty();
+    }
+
+    void noteEdit(Object part) {
+        edits.changed(part);
+    }
+
+    /** Separates the writes of a call from the earlier edits that it has found in its unwoven arguments. */
+    void noteCall(UndoLog log, int from) {
+        List<Object> written = WrittenObjects.since(log, from);
+        callWrites.addAll(written);
+        ChangedParts byCall = ChangedParts.nothing();
+        byCall.add(written);
+        for (Object each : WrittenObjects.orCopiedSince(log, from)) {
+            if (pending.changed().isKnown() && pending.changed().has(each) && !byCall.has(each)) {
+                noteEdit(each);
+            }
+        }
     }
 
     private boolean isReported(Object part) {

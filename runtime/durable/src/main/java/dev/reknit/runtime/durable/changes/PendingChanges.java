@@ -99,9 +99,9 @@ public final class PendingChanges {
     /** The changes that are only in the checkpoint file that is being written. */
     private ChangedParts onlyInFile = ChangedParts.nothing();
 
-    /** In a shared store, the parts that were changed outside of calls since the last commit to the database. */
+    /** In a shared store, learns which parts were changed by calls, and which outside of them. */
     @Nullable
-    ChangedParts uncommittedEdits;
+    ForeignChanges shared;
 
     private volatile Unlogged unlogged = Unlogged.NONE;
     private volatile LastFile lastFile = LastFile.CURRENT;
@@ -155,8 +155,8 @@ public final class PendingChanges {
     }
 
     private void noteEdit(Object part) {
-        if (uncommittedEdits != null) {
-            uncommittedEdits.changed(part);
+        if (shared != null) {
+            shared.noteEdit(part);
         }
     }
 

@@ -4,11 +4,19 @@ import dev.reknit.runtime.encoding.Audit;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,6 +36,8 @@ public final class LocalEdits {
     private final Predicate<Object> reported;
     private final boolean mayKeep;
 
+    private final Set<Object> reset = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
     /** Null once it has been used. Reading the base takes time in proportion to the state. */
     private @Nullable Supplier<@Nullable StoredGraph> baseReader;
 
@@ -38,7 +48,9 @@ public final class LocalEdits {
         /** Only this process has changed the part, so it can stay as it is. */
         LOCAL,
         /** The part has an unsaved change that cannot stay in the state. */
-        CONFLICT
+        CONFLICT,
+        /** The part has an unsaved change, but must take the contents of its record. */
+        RESET
     }
 
     /**
@@ -70,6 +82,36 @@ public final class LocalEdits {
     }
 
     /**
+     * Gives up the edits of the parts that lead to the writes of a failed call. If such a part were replaced, a caller
+     * would still have those writes, and a repeated call would apply them twice.
+     */
+    public void resetWithHolders(List<Object> written) {
+        Map<Object, List<Object>> holders = new IdentityHashMap<>();
+        Deque<Object> pending = new ArrayDeque<>(written.isEmpty() ? List.of() : objects.values());
+        pending.forEach(each -> holders.put(each, new ArrayList<>(1)));
+        while (!pending.isEmpty()) {
+            Object holder = pending.remove();
+            boolean unused = SaveableSerializer.isOwner(holder)
+                    || table.trial().write(holder, held -> {
+                        if (holders.putIfAbsent(held, new ArrayList<>(1)) == null) {
+                            pending.add(held);
+                        }
+                        Objects.requireNonNull(holders.get(held)).add(holder);
+                    });
+        }
+        pending.addAll(written);
+        for (Object next = pending.poll(); next != null; next = pending.poll()) {
+            if (reset.add(next)) {
+                pending.addAll(holders.getOrDefault(next, List.of()));
+            }
+        }
+    }
+
+    boolean isReset(@Nullable Object part) {
+        return reset.contains(part);
+    }
+
+    /**
      * Classifies a part, at most once.
      *
      * @param later has the new record, from which the part was just found to differ; null if the part cannot stay
@@ -84,6 +126,9 @@ public final class LocalEdits {
         boolean canStay = later != null && mayKeep;
         if (!isWritten && !(canStay && mayHaveUnreportedWrite(number, part))) {
             return Edit.NONE;
+        }
+        if (isReset(part)) {
+            return Edit.RESET;
         }
         LiveComparison earlier = base();
         if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {

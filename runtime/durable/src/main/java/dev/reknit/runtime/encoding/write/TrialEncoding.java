@@ -101,7 +101,7 @@ public final class TrialEncoding {
     }
 
     /** Like {@link #write(Object)}, and passes each referenced object to a consumer. */
-    boolean write(Object object, Consumer<Object> referred) {
+    public boolean write(Object object, Consumer<Object> referred) {
         held = referred;
         try {
             return write(object);
