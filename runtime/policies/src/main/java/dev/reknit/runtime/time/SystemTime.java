@@ -38,7 +38,9 @@ public final class SystemTime implements Clock, Scheduler {
      */
     private final AtomicBoolean isGrowthCheckScheduled = new AtomicBoolean();
 
-    private SystemTime() {}
+    private SystemTime() {
+        LockSupport.parkNanos(0); // Links the pause of handOver, which would otherwise need heap.
+    }
 
     /** Sets the listener that receives the number of threads when the pool is exhausted and tasks are late. */
     public void onExhausted(IntConsumer listener) {

@@ -137,7 +137,12 @@ public final class WorkerPool {
                 capacity *= 2;
             }
             waiting.addLast(task);
-            arrival.signal();
+            try {
+                arrival.signal();
+            } catch (OutOfMemoryError unsignalled) {
+                idleThreads--; // On Java 17, that thread never resumes. The task is queued, and must not be added
+                               // again.
+            }
             allHaveThreads = startThreads(coreSize);
             shortage = allHaveThreads ? NOTHING : shortage();
             if (!allHaveThreads && !mayWait) {
