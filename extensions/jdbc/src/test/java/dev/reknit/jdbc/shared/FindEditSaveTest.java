@@ -104,6 +104,9 @@ class FindEditSaveTest {
             for (Foreign foreign : Foreign.values()) {
                 for (Edit edit : Edit.values()) {
                     for (boolean isInCall : new boolean[] {false, true}) {
+                        if (foreign == Foreign.SAME_PART && !isInCall) {
+                            continue; // The reload resets that edit, and reports it.
+                        }
                         Case each = new Case(isWoven, isLoaded, isInCall, edit, foreign);
                         assertThat(run(each, one, other)).as("%s", each).isEqualTo(run(each, folder, folder));
                     }
@@ -175,8 +178,27 @@ class FindEditSaveTest {
 
         assertThat(List.of(tea, here.find("tea"), there.find("tea")))
                 .map(Product::price)
-                .containsExactly(5, 2, 2);
+                .containsExactly(2, 2, 2);
         assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void valueDerivedFromOutdatedContents_isNotStored(boolean isWoven) {
+        Assortment here = get(one, "shop");
+        Assortment there = get(other, "shop");
+        there.create("tea", isWoven, null);
+        Product tea = here.find("tea");
+        Product theirs = there.find("tea");
+
+        tea.setPrice(1 + tea.tags().size());
+        there.editAndSave(theirs, () -> {
+            theirs.tags().add("green");
+            theirs.setPrice(0);
+        });
+        here.create("milk", isWoven, null);
+
+        assertThat(there.find("tea")).hasToString("0 [green] null");
     }
 
     @ParameterizedTest

@@ -22,9 +22,9 @@ class MergedEditsTest {
     }
 
     @Test
-    void editsOfDifferentFields_areBothStored() {
-        check(ours -> ours.pets().add("dog"), theirs -> theirs.city = "Rome", "Rome 1 [dog]");
-        check(ours -> ours.city = "Oslo", theirs -> theirs.pets().add("cat"), "Oslo 1 [cat]");
+    void editThatMayBeDerivedFromOutdatedValues_yields() {
+        check(ours -> ours.pets().add("dog"), theirs -> theirs.city = "Rome", "Rome 1 []");
+        check(ours -> ours.city = "Oslo", theirs -> theirs.pets().add("cat"), "Bonn 1 [cat]");
     }
 
     private static void check(Consumer<Owner> ourEdit, Consumer<Owner> theirEdit, String expected) {

@@ -8,7 +8,6 @@ import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
-import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -134,14 +133,10 @@ public final class LocalEdits {
         if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {
             return Edit.LOCAL;
         }
-        return isWritten && (earlier == null || !earlier.isEqual(number, part)) ? Edit.CONFLICT : Edit.NONE;
-    }
-
-    /** Returns the edited fields of a conflicting part if they can be merged with its new record; otherwise null. */
-    @Nullable
-    Map<Field, @Nullable Object> mergeableFields(long number, Object part, LiveComparison later) {
-        LiveComparison earlier = mayKeep ? base() : null;
-        return earlier == null ? null : later.ownFields(earlier, number, part);
+        if (!isWritten || (earlier != null && earlier.isEqual(number, part))) {
+            return Edit.NONE;
+        }
+        return earlier != null && canStay ? Edit.RESET : Edit.CONFLICT;
     }
 
     /** A barrier reports a write only after it has happened, and misses one by reflection. */
