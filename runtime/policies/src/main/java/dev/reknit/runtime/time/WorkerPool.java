@@ -141,7 +141,7 @@ public final class WorkerPool {
                 arrival.signal();
             } catch (OutOfMemoryError unsignalled) {
                 idleThreads--; // On Java 17, that thread never resumes. The task is queued, and must not be added
-                               // again.
+                // again.
             }
             allHaveThreads = startThreads(coreSize);
             shortage = allHaveThreads ? NOTHING : shortage();

@@ -59,7 +59,9 @@ public final class ArrayLog {
      * to such a method. Returns the object's new {@linkplain LastWrites turn}.
      */
     public static long stored(Object writer, long turn, @Nullable UndoLog log) {
-        return log == null ? LastWrites.turnAfterWrite(turn) : log.arrays().stored(writer, turn);
+        return log == null
+                ? LastWrites.turnAfterUnloggedWrite(turn)
+                : log.arrays().stored(writer, turn);
     }
 
     /** Called before {@code System.arraycopy} or a similar method writes to a range. */

@@ -244,11 +244,12 @@ final class ArrayMarks {
 
     /** Notes the value of the element that a woven object has just written. Returns that object's new turn. */
     long stored(Object writer, long turn) {
-        if (pending == null) {
-            return LastWrites.turnAfterWrite(turn);
-        }
+        return pending == null ? LastWrites.turnAfterWrite(turn) : endValue(pending, writer, turn);
+    }
+
+    private long endValue(ElementWrites values, Object writer, long turn) {
         long own = LastWrites.turnAfterLoggedWrite(turn);
-        pending.written(writer, own, log.scopeEpoch());
+        values.written(writer, own, log.scopeEpoch());
         return own;
     }
 

@@ -49,7 +49,10 @@ final class LastWrites {
                 values = Arrays.copyOf(values, 2 * slot);
                 turns = Arrays.copyOf(turns, 2 * slot);
             }
-            turns[slot] = 0;
+            if (turns[slot] != 0) {
+                turns[slot] = 0;
+                values[slot] = null;
+            }
             slotsInUse = Math.max(slotsInUse, slot + 1);
             pending = end;
         }
@@ -57,7 +60,16 @@ final class LastWrites {
 
     /** Ends the turn of another thread. */
     static long turnAfterWrite(long turn) {
-        return (int) turn == 0 || (int) turn == FieldWriters.thisThread() ? turn : (turn | 0xFFFFFFFFL) + 1;
+        return (int) turn == 0 || (int) turn == FieldWriters.thisThread() ? turn : ended(turn);
+    }
+
+    /** Also ends the turn of this thread if its call is over, so that further plain writes test only for 0. */
+    static long turnAfterUnloggedWrite(long turn) {
+        return (int) turn != 0 && FieldWriters.isPlainWrite() ? ended(turn) : turnAfterWrite(turn);
+    }
+
+    private static long ended(long turn) {
+        return (turn | 0xFFFFFFFFL) + 1;
     }
 
     /** Begins or continues the turn of this thread. */
@@ -128,8 +140,12 @@ final class LastWrites {
 
     void clear() {
         if (slotsInUse > 0) {
-            Arrays.fill(values, 0, slotsInUse, null);
-            Arrays.fill(turns, 0, slotsInUse, 0);
+            for (int i = 0; i < slotsInUse; i++) {
+                if (turns[i] != 0) { // With G1, even a store of null has a barrier.
+                    turns[i] = 0;
+                    values[i] = null;
+                }
+            }
             slotsInUse = 0;
             pending = 0;
             kept = null;

@@ -124,7 +124,7 @@ public final class UseLog {
     /** Called after a collection has changed. Returns its new {@linkplain LastWrites turn}. */
     @Internal
     public static long changed(Object collection, long turn, @Nullable UndoLog log) {
-        return log == null ? LastWrites.turnAfterWrite(turn) : log.lastWrites.changed(collection, turn, log);
+        return log == null ? LastWrites.turnAfterUnloggedWrite(turn) : log.lastWrites.changed(collection, turn, log);
     }
 
     /** Reports that an entry's change stays, because another thread has built on it. */
