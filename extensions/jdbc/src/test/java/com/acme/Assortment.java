@@ -11,6 +11,8 @@ public interface Assortment {
 
     void editAndSave(Product product, Runnable edit);
 
+    void editAndSaveAtomically(Product product, Runnable edit);
+
     void create(String id, boolean isWoven, Object attachment);
 
     /** An entity with a field and a collection. */

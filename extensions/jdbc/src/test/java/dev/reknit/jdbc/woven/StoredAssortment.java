@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.woven;
 
 import com.acme.Assortment;
+import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
@@ -38,6 +39,12 @@ public class StoredAssortment implements Assortment {
     public void editAndSave(Product product, Runnable edit) {
         edit.run();
         save(product);
+    }
+
+    @Override
+    @Atomic
+    public void editAndSaveAtomically(Product product, Runnable edit) {
+        editAndSave(product, edit);
     }
 
     @Override

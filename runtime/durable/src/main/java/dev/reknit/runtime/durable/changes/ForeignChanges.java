@@ -54,8 +54,8 @@ public final class ForeignChanges {
     /** Unlike the pending changes, these stay known if a commit fails, or the whole state has to be saved. */
     private final ChangedParts edits = ChangedParts.nothing();
 
-    /** What calls outside of transactions have written since the last commit. No rollback follows if it fails. */
-    private final List<Object> callWrites = new ArrayList<>(0);
+    /** The objects that each call has written since the last commit. If that fails, they may not be rolled back. */
+    private final List<List<Object>> callWrites = new ArrayList<>(0);
 
     /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
@@ -238,7 +238,7 @@ public final class ForeignChanges {
                 () -> hasBase ? readStored() : null,
                 isIntact);
         if (!isIntact) {
-            local.resetWithHolders(callWrites);
+            local.resetWithHolders(callWrites.stream().flatMap(List::stream).toList());
         }
         return new LiveParts(table, objects, constructed, returned::replaced, local);
     }
@@ -254,6 +254,23 @@ public final class ForeignChanges {
         return !edits.isEmpty();
     }
 
+    /** Finds the edits of the untracked parts that callers hold, before a call mixes its own writes with them. */
+    public void findEdits() {
+        WatchList watched = state.watchList();
+        if (watched.hasHandedOut()) {
+            UndoLog paused = UndoLog.pause();
+            try {
+                boolean unused = watched.suspend(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
+            } finally {
+                UndoLog.resume(paused);
+            }
+        }
+    }
+
+    void noteWrites(List<Object> written) {
+        callWrites.add(written);
+    }
+
     void noteEdit(Object part) {
         edits.changed(part);
     }
@@ -261,7 +278,7 @@ public final class ForeignChanges {
     /** Separates the writes of a call from the earlier edits that it has found in its unwoven arguments. */
     void noteCall(UndoLog log, int from) {
         List<Object> written = WrittenObjects.since(log, from);
-        callWrites.addAll(written);
+        noteWrites(written);
         ChangedParts byCall = ChangedParts.nothing();
         byCall.add(written);
         for (Object each : WrittenObjects.orCopiedSince(log, from)) {

@@ -154,6 +154,13 @@ public final class PendingChanges {
         markUnlogged();
     }
 
+    /** In a shared store, notes the objects that a transaction has written, before it commits. */
+    public void noteWrites(List<Object> written) {
+        if (shared != null) {
+            shared.noteWrites(written);
+        }
+    }
+
     private void noteEdit(Object part) {
         if (shared != null) {
             shared.noteEdit(part);

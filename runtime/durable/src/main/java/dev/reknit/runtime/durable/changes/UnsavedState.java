@@ -353,7 +353,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     /** Compares the parts that callers have obtained, and returns whether one of the held objects is unnumbered. */
-    private boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {
+    boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {
         adoptWrittenFile(); // The newest saved state counts.
         return watchList.compareHandedOut(byCall, changed, pending::foundUnchanged);
     }

@@ -150,6 +150,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
         copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
+            ObjectCopy.foreignChanges(copy.durable().unsaved()).findEdits();
             SharedCall.Rows callRows = call.in(store);
             callRows.add(this, version, copy.image());
             rows = callRows;
