@@ -140,8 +140,8 @@ public final class WorkerPool {
             try {
                 arrival.signal();
             } catch (OutOfMemoryError unsignalled) {
-                idleThreads--; // On Java 17, that thread never resumes. The task is queued, and must not be added
-                // again.
+                // On Java 17, that thread never resumes. The task is queued, and must not be added again.
+                idleThreads--;
             }
             allHaveThreads = startThreads(coreSize);
             shortage = allHaveThreads ? NOTHING : shortage();

@@ -89,7 +89,8 @@ public final class ForeignChanges {
         this.state = state;
         this.pending = state.pending();
         this.verifications = verifications;
-        pending.shared = this;
+        pending.uncommittedEdits = edits;
+        pending.uncommittedWrites = callWrites;
         this.patch = new GraphPatch(
                 state.table(), object.types(), Objects.requireNonNull(object.object()), object.lock(), independent);
     }
@@ -263,27 +264,6 @@ public final class ForeignChanges {
                 boolean unused = watched.suspend(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
             } finally {
                 UndoLog.resume(paused);
-            }
-        }
-    }
-
-    void noteWrites(List<Object> written) {
-        callWrites.add(written);
-    }
-
-    void noteEdit(Object part) {
-        edits.changed(part);
-    }
-
-    /** Separates the writes of a call from the earlier edits that it has found in its unwoven arguments. */
-    void noteCall(UndoLog log, int from) {
-        List<Object> written = WrittenObjects.since(log, from);
-        noteWrites(written);
-        ChangedParts byCall = ChangedParts.nothing();
-        byCall.add(written);
-        for (Object each : WrittenObjects.orCopiedSince(log, from)) {
-            if (pending.changed().isKnown() && pending.changed().has(each) && !byCall.has(each)) {
-                noteEdit(each);
             }
         }
     }

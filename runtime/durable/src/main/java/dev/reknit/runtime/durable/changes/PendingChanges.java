@@ -99,9 +99,13 @@ public final class PendingChanges {
     /** The changes that are only in the checkpoint file that is being written. */
     private ChangedParts onlyInFile = ChangedParts.nothing();
 
-    /** In a shared store, learns which parts were changed by calls, and which outside of them. */
+    /** In a shared store, the parts that were changed outside of calls since the last commit to the database. */
     @Nullable
-    ForeignChanges shared;
+    ChangedParts uncommittedEdits;
+
+    /** In a shared store, the objects that each call has written since then. */
+    @Nullable
+    List<List<Object>> uncommittedWrites;
 
     private volatile Unlogged unlogged = Unlogged.NONE;
     private volatile LastFile lastFile = LastFile.CURRENT;
@@ -154,16 +158,16 @@ public final class PendingChanges {
         markUnlogged();
     }
 
-    /** In a shared store, notes the objects that a transaction has written, before it commits. */
+    /** In a shared store, notes the objects that a call or transaction has written, before it commits. */
     public void noteWrites(List<Object> written) {
-        if (shared != null) {
-            shared.noteWrites(written);
+        if (uncommittedWrites != null) {
+            uncommittedWrites.add(written);
         }
     }
 
-    private void noteEdit(Object part) {
-        if (shared != null) {
-            shared.noteEdit(part);
+    void noteEdit(Object part) {
+        if (uncommittedEdits != null) {
+            uncommittedEdits.changed(part);
         }
     }
 
