@@ -22,6 +22,7 @@ record Cell(Shape shape, Use use, Order order) {
         RIGHT(true),
         /** The other thread's write is kept, and both the failure and an event report the conflict. */
         REPORTED(true),
+        /** Accepted only beside a plain method: a rollback can see every annotated call. */
         WARNED(true),
         /** A conflict is reported, although only one thread wrote. */
         FALSE_CONFLICT(false),
@@ -105,13 +106,13 @@ record Cell(Shape shape, Use use, Order order) {
         }
         boolean isUndone = outcome.first() == returned && outcome.second() == 0;
         boolean isKept = outcome.first() == returned + (use == Use.SAME_KEY ? FAILED_AMOUNT : 0)
-                && outcome.second() == (use == Use.OTHER_KEY ? FAILED_AMOUNT : 0);
+                && outcome.second() == (shape.writesSecond(use) ? FAILED_AMOUNT : 0);
         if ((isUndone || isKept) && outcome.suppressed() && outcome.event()) {
             return Verdict.REPORTED;
         }
         if (isUndone || (isKept && !shape.isState())) {
             return Verdict.RIGHT;
         }
-        return isWarned && bothWrite ? Verdict.WARNED : Verdict.SILENTLY_WRONG;
+        return isWarned && bothWrite && !shape.other().isAnnotated() ? Verdict.WARNED : Verdict.SILENTLY_WRONG;
     }
 }

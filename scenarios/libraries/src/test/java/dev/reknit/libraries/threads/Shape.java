@@ -106,6 +106,11 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         return !(isBean() && call.isDurable) && kind != StateKind.GUAVA;
     }
 
+    /** A nested call that meets another annotated one writes both numbers, which shows whether it stays whole. */
+    boolean writesSecond(Use use) {
+        return use == Use.OTHER_KEY || (use == Use.SAME_KEY && place != Place.OWN && !isBean() && other.isAnnotated());
+    }
+
     List<Use> uses() {
         return kind.elements.isEmpty()
                 ? List.of(Use.NONE, Use.READ, Use.OTHER_KEY, Use.SAME_KEY)
@@ -213,7 +218,8 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
             case READ -> "Gate.consume(" + fill(kind.value, 0, 0) + ");";
             case ITERATION -> "for (int each : " + fill(kind.elements, 0, 0) + ") Gate.consume(each);";
             case OTHER_KEY -> fill(kind.addition, 1, Cell.FAILED_AMOUNT);
-            case SAME_KEY -> fill(kind.addition, 0, Cell.FAILED_AMOUNT);
+            case SAME_KEY ->
+                fill(kind.addition, 0, Cell.FAILED_AMOUNT) + (writesSecond(use) ? statement(Use.OTHER_KEY) : "");
         };
     }
 
