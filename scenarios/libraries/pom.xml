@@ -210,8 +210,13 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <dependenciesToScan combine.self="override"/>
+                    <!-- Its presence turns off the warning about databases, so only the tests of threads add it. -->
+                    <classpathDependencyExcludes>
+                        <exclude>dev.reknit:reknit-jdbc</exclude>
+                    </classpathDependencyExcludes>
                     <systemPropertyVariables>
                         <reknit.libraries.agent>${reknit.agent.jar}</reknit.libraries.agent>
+                        <reknit.libraries.jdbc>${project.basedir}/../../extensions/jdbc/target/classes</reknit.libraries.jdbc>
                         <reknit.libraries.newer>${newer.java.home}</reknit.libraries.newer>
                     </systemPropertyVariables>
                 </configuration>

@@ -43,9 +43,6 @@ final class Project {
                     System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .filter(each -> !each.isEmpty())
             .map(each -> Path.of(each).toAbsolutePath())
-            // These projects have no reknit-jdbc, whose presence turns off the warning about databases.
-            .filter(each -> !each.endsWith("jdbc/target/classes"))
-            .filter(each -> !each.getFileName().toString().startsWith("reknit-jdbc"))
             .toList();
 
     private final Way way;

@@ -66,6 +66,7 @@ final class Application {
             files(RESOURCES.resolve(each)).forEach(file -> sources.add(file.toString()));
         }
         libraries.add(Files.createDirectories(folder.resolve("library")));
+        libraries.add(Path.of(System.getProperty("reknit.libraries.jdbc")));
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(each -> !each.isEmpty())
                 .forEach(each -> libraries.add(Path.of(each).toAbsolutePath()));
