@@ -54,7 +54,7 @@ final class AttemptReserve {
     }
 
     private boolean isEnforced(Run run, long now) {
-        Long since = enforcedAt.get(keyHash(run));
+        Long since = enforcedAt.isEmpty() ? null : enforcedAt.get(keyHash(run));
         return since != null && now - since < callNanos;
     }
 

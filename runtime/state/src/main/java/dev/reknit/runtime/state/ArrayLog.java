@@ -281,6 +281,11 @@ public final class ArrayLog {
         return Float.floatToRawIntBits(((float[]) array)[index]);
     }
 
+    /** Returns whether an element has a value, which is given as a reference or as bits, depending on the array. */
+    static boolean holds(Object array, int index, @Nullable Object reference, long bits) {
+        return array instanceof Object[] references ? references[index] == reference : bitsAt(array, index) == bits;
+    }
+
     static void set(Object array, int index, @Nullable Object reference, long bits) {
         if (array instanceof @Nullable Object[] references) {
             references[index] = reference;
@@ -348,9 +353,7 @@ public final class ArrayLog {
         protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
             int index = (int) log.takeNumber();
             Object array = Objects.requireNonNull(log.takeReference());
-            boolean holdsLogged = array instanceof Object[] references
-                    ? references[index] == log.takeReference()
-                    : bitsAt(array, index) == log.takeNumber();
+            boolean holdsLogged = holds(array, index, log.takeReference(), log.takeNumber());
             return !isOldest || (!isNewest && holdsLogged);
         }
 

@@ -65,10 +65,9 @@ final class ElementWrites {
         }
 
         void compare() {
-            boolean differs = array instanceof Object[] references
-                    ? references[index] != reference
-                    : ArrayLog.bitsAt(array, index) != bits;
-            overwrittenIn = differs ? Math.max(overwrittenIn, writtenIn) : overwrittenIn;
+            if (!ArrayLog.holds(array, index, reference, bits)) {
+                overwrittenIn = Math.max(overwrittenIn, writtenIn);
+            }
         }
     }
 
@@ -131,17 +130,13 @@ final class ElementWrites {
             for (Element each = first; each != null; each = each.next) {
                 if (keeps(each.index, log)) {
                     System.arraycopy(array, each.index, copy, each.index, 1);
-                } else if (each.firstWrittenIn >= log.scopeEpoch() && isNewerThan(copy, each) && hasOtherWriter()) {
+                } else if (each.firstWrittenIn >= log.scopeEpoch()
+                        && !ArrayLog.holds(copy, each.index, each.firstReference, each.firstBits)
+                        && hasOtherWriter()) {
                     ArrayLog.set(copy, each.index, each.firstReference, each.firstBits);
                 }
             }
         }
-    }
-
-    private static boolean isNewerThan(Object copy, Element element) {
-        return copy instanceof Object[] references
-                ? references[element.index] != element.firstReference
-                : ArrayLog.bitsAt(copy, element.index) != element.firstBits;
     }
 
     /** Continues from the restored value of an element. */
