@@ -89,10 +89,15 @@ public final class Births {
     /** Returns whether a collection ends with the call that is being rolled back, so that it can have no conflict. */
     @Internal
     public static boolean isTemporary(Marked collection, UndoLog log) {
-        Births births = log.births;
-        return births.isBornSince(log.scopeEpoch(), collection.reknit$birth())
-                && !births.isLasting(collection)
-                && !births.isCalled(collection);
+        return log.births.isTemporary(collection, collection.reknit$birth());
+    }
+
+    /** Like {@link #isTemporary(Marked, UndoLog)}, for any object and the birth that the call has recorded. */
+    boolean isTemporary(@Nullable Object object, long birth) {
+        return isBornSince(log.scopeEpoch(), birth)
+                && object instanceof Marked marked
+                && !isLasting(marked)
+                && !isCalled(marked);
     }
 
     /** Called by the code of a class that has a transient field for mutable objects. */

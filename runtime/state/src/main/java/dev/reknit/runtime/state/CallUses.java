@@ -159,7 +159,10 @@ final class CallUses {
         if (found != null) {
             long birth =
                     holder instanceof Marked marked && holder instanceof TrackedCollection ? marked.reknit$birth() : 0;
-            found.holderBirth = found.isRead ? Math.min(found.holderBirth, birth) : birth;
+            if (!found.isRead || birth < found.holderBirth) {
+                found.holder = holder;
+                found.holderBirth = birth;
+            }
             found.isRead = true;
             aliases.read(found);
             // Some of the reading methods of these classes change a position or an order.

@@ -176,7 +176,7 @@ final class CopySeparation {
                     && !tryRevert(watched, copy)) {
                 if (watched.map != null && !watched.traits.isJdk()) {
                     failures.add(RestoreFailure.inUse(watched.place())); // Filling a cache again is harmless.
-                } else if (!log.births.isBornSince(log.scopeEpoch(), watched.holderBirth)) {
+                } else if (!log.births.isTemporary(watched.holder, watched.holderBirth)) {
                     log.rollback().conflict(object, watched.place());
                 }
             }

@@ -114,7 +114,7 @@ public final class FieldWriters {
         own = 0;
         isInspecting = inspects;
         FieldsUndo.undo(object, level, loggedStamp, log);
-        return (own & foreign) == 0 || log.births.isBornSince(log.scopeEpoch(), loggedStamp) ? null : object;
+        return (own & foreign) == 0 || log.births.isTemporary(object, loggedStamp) ? null : object;
     }
 
     /** Begins to undo the entry of an object, and returns the object's new stamp. */

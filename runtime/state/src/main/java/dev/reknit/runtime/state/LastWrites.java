@@ -102,7 +102,7 @@ final class LastWrites {
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        if (entry.turn() == turns[slot] || log.births.isBornSince(log.scopeEpoch(), entry.birth())) {
+        if (entry.turn() == turns[slot] || log.births.isTemporary(entry.target(), entry.birth())) {
             return false;
         }
         Object changed = Objects.requireNonNull(entry.changed());

@@ -38,6 +38,10 @@ final class WatchedObject {
     /** The {@linkplain Births birth} of the oldest collection from which it was read; 0 for any other source. */
     long holderBirth;
 
+    /** The source to which {@link #holderBirth} belongs. */
+    @Nullable
+    Object holder;
+
     /** The number of reads after which the call has neither written this object nor passed it as an operand. */
     int indirectReads;
 

@@ -48,5 +48,7 @@ class IndirectWritesTest {
                         "composed function in a loop: 0 [0, 0]{}0",
                         "many keys: 0 [0, 0]{}0{-10=1}",
                         "many nested calls: 0 [0, 0]{}0");
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Registered", "registered"))
+                .containsExactly("no write: 0 0{}", "field: 1 11{tea=1}", "key: 1 0{tea=11}");
     }
 }
