@@ -123,7 +123,8 @@ public final class CallChanges implements ChangedObjects {
         foundChange = false;
         try {
             log.changedSince(from, this);
-            if (pending.uncommittedWrites != null && foundChange) {
+            // After a reload, a part that an unsaved edit has added looks foreign until that edit is saved.
+            if (pending.uncommittedWrites != null && (foundChange || (metForeign && pending.hasUnlogged()))) {
                 separateEarlierEdits(log, from);
             }
         } catch (Throwable exhausted) {

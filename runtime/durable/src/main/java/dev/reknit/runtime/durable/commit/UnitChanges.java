@@ -111,7 +111,7 @@ public final class UnitChanges implements ChangedObjects {
     private void noteSharedWrites(UndoLog log) {
         List<Object> written = null;
         for (CallJournal each : locked) {
-            if (each.object().store().isOfOneObject() && toCommit.contains(each)) {
+            if (each.object().store().isOfOneObject() && (toCommit.contains(each) || mayHaveChangedNewPart(each))) {
                 written = written != null ? written : WrittenObjects.since(log, 0);
                 each.forCommit().pending().noteWrites(written);
             }
@@ -124,9 +124,7 @@ public final class UnitChanges implements ChangedObjects {
                 enlistChanged(each);
             }
         }
-        if (mayHaveChangedPart) {
-            enlistWithUnsavedParts();
-        }
+        enlistWithUnsavedParts();
     }
 
     private void enlistChanged(CommitTarget target) {
@@ -146,13 +144,17 @@ public final class UnitChanges implements ChangedObjects {
     private void enlistWithUnsavedParts() {
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
-            if (!toCommit.contains(each)
-                    && each.object().isReady()
-                    && canCommitWithOthers(each)
-                    && each.forCommit().pending().mayHaveNewParts()) {
+            if (!toCommit.contains(each) && mayHaveChangedNewPart(each)) {
                 enlist(target);
             }
         }
+    }
+
+    private boolean mayHaveChangedNewPart(CallJournal journal) {
+        return mayHaveChangedPart
+                && journal.object().isReady()
+                && canCommitWithOthers(journal)
+                && journal.forCommit().pending().mayHaveNewParts();
     }
 
     private void enlist(CommitTarget target) {
