@@ -139,6 +139,12 @@ public final class LocalEdits {
         return earlier != null && canStay ? Edit.RESET : Edit.CONFLICT;
     }
 
+    /** Returns whether another process may have changed a record since the base. */
+    boolean isChangedElsewhere(long number, LiveComparison later) {
+        LiveComparison earlier = base();
+        return earlier == null || !later.hasSameRecord(earlier, number);
+    }
+
     /** A barrier reports a write only after it has happened, and misses one by reflection. */
     private boolean mayHaveUnreportedWrite(long number, Object part) {
         return part instanceof TrackedCollection || (part instanceof Marked && Audit.differs(table, number, part));
