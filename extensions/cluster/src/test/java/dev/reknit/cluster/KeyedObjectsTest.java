@@ -117,7 +117,7 @@ class KeyedObjectsTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void callThatASnapshotHasRetained_keepsItsResultInNewCode() throws Exception {
         Basket held = b.cart("retained");
-        held.write("x");
+        held.write("x".repeat(20_000)); // A small state would be in the call's outcome, and replace the call.
         CompletableFuture<Void> entered = new CompletableFuture<>();
         CompletableFuture<Void> consumed = new CompletableFuture<>();
         Waiting.beside(() -> held.browse(() -> {
