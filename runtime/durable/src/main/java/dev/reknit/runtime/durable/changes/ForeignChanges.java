@@ -250,8 +250,12 @@ public final class ForeignChanges {
         return pending.hasUnlogged();
     }
 
-    /** Returns whether a change outside of calls has been found since the last commit. */
+    /** Returns whether a part may have been changed outside of calls since the last commit. */
     public boolean hasUncommittedEdits() {
+        pending.drainOutsideWrites();
+        if (state.object().isReady()) {
+            findEdits();
+        }
         return !edits.isEmpty();
     }
 

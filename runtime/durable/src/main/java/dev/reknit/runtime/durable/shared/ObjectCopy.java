@@ -324,8 +324,8 @@ final class ObjectCopy {
     private void reload(Image next, boolean isIntact) {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
-        boolean losesChanges = closeFormer(former, next)
-                || (!isIntact && wasSaved && foreignChanges().hasUncommittedEdits());
+        boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
+        losesChanges |= closeFormer(former, next);
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
             List<String> formerNames = store.contents()

@@ -126,9 +126,6 @@ public final class LocalEdits {
         if (!isWritten && !(canStay && mayHaveUnreportedWrite(number, part))) {
             return Edit.NONE;
         }
-        if (isReset(part)) {
-            return Edit.RESET;
-        }
         LiveComparison earlier = base();
         if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {
             return Edit.LOCAL;
@@ -136,7 +133,7 @@ public final class LocalEdits {
         if (!isWritten || (earlier != null && earlier.isEqual(number, part))) {
             return Edit.NONE;
         }
-        return earlier != null && canStay ? Edit.RESET : Edit.CONFLICT;
+        return isReset(part) || (earlier != null && canStay) ? Edit.RESET : Edit.CONFLICT;
     }
 
     /** Returns whether another process may have changed a record since the base. */
