@@ -50,12 +50,22 @@ class HeldPartsProgramsTest {
         long first = Long.getLong("reknit.seed", System.nanoTime());
         System.out.println("Seed " + first);
         for (long seed = first; seed < first + PROGRAMS; seed++) {
-            DataSource database = TestDatabase.emptyInMemory();
-            Path own = folder.resolve("seed" + seed);
-            assertThat(run(seed, PROCESSES, () -> new SharedNode(database)))
-                    .as("seed %d", seed)
-                    .containsExactlyElementsOf(run(seed, 1, () -> SharedNode.inFolder(own)));
+            check(seed, folder);
         }
+    }
+
+    /** A catch-up adds a line to its copy of a deque, and is declined before the record that removes the line. */
+    @Test
+    void copyOfADeclinedCatchUp_isNotTakenForAnEdit(@TempDir Path folder) {
+        check(24_301_057_788_036L, folder);
+    }
+
+    private static void check(long seed, Path folder) {
+        DataSource database = TestDatabase.emptyInMemory();
+        Path own = folder.resolve("seed" + seed);
+        assertThat(run(seed, PROCESSES, () -> new SharedNode(database)))
+                .as("seed %d", seed)
+                .containsExactlyElementsOf(run(seed, 1, () -> SharedNode.inFolder(own)));
     }
 
     /** Returns all that a program has read, and finally the state after a restart. */

@@ -133,7 +133,9 @@ public final class GraphPatch {
         if (copies == null) {
             copies = new CollectionCopies(this, table, keys);
         }
-        return copies.toChange(object, table.number(object), returned);
+        Object target = copies.toChange(object, table.number(object), returned);
+        unfinished.add(target); // A copy has taken the number, so a reload finds it in place of the original.
+        return target;
     }
 
     /**
