@@ -124,7 +124,9 @@ public final class UnitChanges implements ChangedObjects {
                 enlistChanged(each);
             }
         }
-        enlistWithUnsavedParts();
+        if (mayHaveChangedPart) {
+            enlistWithUnsavedParts();
+        }
     }
 
     private void enlistChanged(CommitTarget target) {
