@@ -21,5 +21,16 @@ public interface Logbook {
 
         /** Replaces the list by a sorted copy, and returns that. */
         List<String> sortedNotes();
+
+        List<Margin> margins();
+    }
+
+    /** A mutable element of a page's list. */
+    final class Margin {
+        public int width;
+
+        public Margin(int width) {
+            this.width = width;
+        }
     }
 }

@@ -3,11 +3,13 @@ package dev.reknit.jdbc.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Logbook;
+import com.acme.Logbook.Margin;
 import com.acme.Logbook.Page;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreCode;
+import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,39 @@ class ReplacedContentsTest {
 
         assertThat(there.find("Monday").notes()).containsExactly("rain", "sun");
         assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void copyOfAnElement_isStoredOnlyIfTheOriginalIsUnchanged(boolean isChanged) {
+        there.create("Monday");
+        Logbook here = (Logbook) one.call(() -> Checkpoints.get(LOGBOOK, "diary"));
+        List<Margin> margins = here.find("Monday").margins();
+        margins.set(0, new Margin(margins.get(0).width + 1));
+        Page theirs = there.find("Monday");
+        there.edit(theirs, () -> theirs.margins().get(isChanged ? 0 : 1).width = 9);
+        here.create("Tuesday");
+
+        assertThat(there.find("Monday").margins())
+                .map(each -> each.width)
+                .isEqualTo(isChanged ? List.of(9, 0) : List.of(1, 9));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void movedElement_getsTheForeignChange_andIsStoredOnce(boolean isSwapped) {
+        there.create("Monday");
+        there.create("Tuesday");
+        Logbook here = (Logbook) one.call(() -> Checkpoints.get(LOGBOOK, "diary"));
+        List<Margin> from = here.find("Monday").margins();
+        List<Margin> to = here.find("Tuesday").margins();
+        to.set(0, from.set(0, isSwapped ? to.get(0) : new Margin(0)));
+        Page theirs = there.find("Monday");
+        there.edit(theirs, () -> theirs.margins().get(0).width = 9);
+        here.create("Wednesday");
+
+        assertThat(there.find("Monday").margins()).map(each -> each.width).containsExactly(0, 0);
+        assertThat(there.find("Tuesday").margins()).map(each -> each.width).containsExactly(9, 0);
     }
 
     private void sortHereAndAddThere(String title, boolean isCheckpointed) {

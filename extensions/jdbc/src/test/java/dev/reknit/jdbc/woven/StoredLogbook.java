@@ -51,6 +51,7 @@ public class StoredLogbook implements Logbook {
 
     static final class LazyPage implements Page {
         private final String title;
+        private final List<Margin> margins = new ArrayList<>(List.of(new Margin(0), new Margin(0)));
         private List<String> notes;
 
         LazyPage(String title) {
@@ -68,6 +69,11 @@ public class StoredLogbook implements Logbook {
                 notes = new ArrayList<>();
             }
             return notes;
+        }
+
+        @Override
+        public List<Margin> margins() {
+            return margins;
         }
 
         @Override

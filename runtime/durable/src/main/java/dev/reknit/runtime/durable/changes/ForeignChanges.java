@@ -239,7 +239,7 @@ public final class ForeignChanges {
                 () -> hasBase ? readStored() : null,
                 isIntact);
         if (!isIntact) {
-            local.resetWithHolders(callWrites.stream().flatMap(List::stream).toList());
+            local.resetWithHolders(uncommittedWrites());
         }
         return new LiveParts(table, objects, constructed, returned::replaced, local);
     }
@@ -270,6 +270,11 @@ public final class ForeignChanges {
                 UndoLog.resume(paused);
             }
         }
+    }
+
+    /** Returns the objects that calls have written since the last commit. */
+    public List<Object> uncommittedWrites() {
+        return callWrites.stream().flatMap(List::stream).toList();
     }
 
     private boolean isReported(Object part) {

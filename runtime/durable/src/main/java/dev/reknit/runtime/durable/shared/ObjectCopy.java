@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
@@ -19,7 +20,9 @@ import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.LiveParts;
+import dev.reknit.runtime.encoding.read.LocalEdits;
 import dev.reknit.runtime.encoding.read.ReturnedCollections;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
@@ -81,6 +84,9 @@ final class ObjectCopy {
 
     /** The state that the running reload reads; null unless it keeps parts. */
     private @Nullable GraphDecoding reloaded;
+
+    /** Null until a failed call has caused a reload that replaces an edited part. */
+    private @Nullable DetachedParts detachedParts;
 
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
@@ -325,6 +331,10 @@ final class ObjectCopy {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
         boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
+        if (!isIntact && detachedParts != null) {
+            detachedParts.failed(
+                    foreignChanges().uncommittedWrites(), former.unsaved().table());
+        }
         losesChanges |= closeFormer(former, next);
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
@@ -351,6 +361,13 @@ final class ObjectCopy {
             if (reloaded != null && foreignChanges().resumeEdits(reloaded)) {
                 losesChanges = false;
             }
+            LocalEdits edits = replacedState == null ? null : replacedState.parts.edits();
+            noteDetached(edits == null || isIntact ? List.of() : edits.detached());
+            if (edits != null && edits.isAnyOverwritten(losesChanges)) {
+                ObjectContext closed = former.context(); // Each loss is reported, not only the first of the store.
+                closed.store().report(StoreCode.CHANGE_AFTER_CLOSE, closed, closed.whyNotReady());
+                losesChanges = false;
+            }
             isPristine = !isSaved;
             wasSaved = isSaved;
             image = next;
@@ -364,6 +381,15 @@ final class ObjectCopy {
             if (losesChanges) {
                 former.context().store().reportLateChange(former.context());
             }
+        }
+    }
+
+    private void noteDetached(List<Object> replaced) {
+        if (detachedParts == null && !replaced.isEmpty()) {
+            detachedParts = new DetachedParts();
+        }
+        if (detachedParts != null) {
+            detachedParts.reloaded(replaced, durable.unsaved().table());
         }
     }
 
@@ -480,6 +506,13 @@ final class ObjectCopy {
     }
 
     // ---- commits and checkpoints
+
+    /** As {@link DetachedParts#check}. */
+    void checkDetached(List<Object> written) {
+        if (detachedParts != null) {
+            detachedParts.check(written, durable);
+        }
+    }
 
     /** Notes that the database has committed all writes of this process. */
     void committed() {

@@ -131,6 +131,7 @@ final class SharedCall implements Residence.Completion {
                 throw outdatedPart(part);
             }
         }
+        objects().forEach(each -> each.copy().checkDetached(written));
     }
 
     private boolean isInLockedObject(Object part) {

@@ -37,6 +37,16 @@ public final class LocalEdits {
 
     private final Set<Object> reset = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
+    // PartReuse sets these three fields.
+
+    final List<Object> detached = new ArrayList<>(0);
+
+    /** Whether the load resets a part that differs from its base. */
+    boolean resetsPart;
+
+    /** Whether an object that seems edited has left the state, or cannot be replaced and is overwritten. */
+    boolean mayLoseOther;
+
     /** Null once it has been used. Reading the base takes time in proportion to the state. */
     private @Nullable Supplier<@Nullable StoredGraph> baseReader;
 
@@ -104,6 +114,21 @@ public final class LocalEdits {
                 pending.addAll(holders.getOrDefault(next, List.of()));
             }
         }
+    }
+
+    /**
+     * Returns whether the load has overwritten an edit, so that no caller can save it any more.
+     *
+     * @param isAnyKnown whether an edit was known before the load. If not, the reload after a failed call overwrites
+     *     only the writes of that call
+     */
+    public boolean isAnyOverwritten(boolean isAnyKnown) {
+        return isAnyKnown ? resetsPart || mayLoseOther : resetsPart && mayKeep;
+    }
+
+    /** Returns the edited parts that the load has replaced, and their holders. */
+    public List<Object> detached() {
+        return detached;
     }
 
     boolean isReset(@Nullable Object part) {
