@@ -69,7 +69,10 @@ class RandomGraphTest {
                 Saved.decoding(List.of(damaged), Kinds.CLASSES).read(1);
                 harmless++;
             } catch (StateReadException expected) {
-                assertThat(expected).hasMessageContaining("saved state");
+                // Damage to a field's declared type is reported as a saved value that does not fit.
+                assertThat(expected.getMessage())
+                        .as("-Dreknit.seed=%d", seed)
+                        .containsAnyOf("saved state", "saved value");
             } catch (Throwable other) {
                 throw new AssertionError("-Dreknit.seed=" + seed + ", size " + size + ", damage " + k, other);
             }
