@@ -41,7 +41,7 @@ public final class LocalEdits {
 
     final List<Object> detached = new ArrayList<>(0);
 
-    /** Whether the load resets a part that differs from its base. */
+    /** Whether the load resets an edited part or its holder, instead of replacing it. */
     boolean resetsPart;
 
     /** Whether an object that seems edited has left the state, or cannot be replaced and is overwritten. */
