@@ -60,6 +60,12 @@ class HeldPartsProgramsTest {
         check(24_301_057_788_036L, folder);
     }
 
+    /** A catch-up moves a line into its copy of a map, copies the line's notes, and is then declined. */
+    @Test
+    void partThatADeclinedCatchUpHasMoved_keepsItsIdentity(@TempDir Path folder) {
+        check(36_536_556_986_157L, folder);
+    }
+
     private static void check(long seed, Path folder) {
         DataSource database = TestDatabase.emptyInMemory();
         Path own = folder.resolve("seed" + seed);

@@ -134,7 +134,7 @@ public final class GraphPatch {
             copies = new CollectionCopies(this, table, keys);
         }
         Object target = copies.toChange(object, table.number(object), returned);
-        unfinished.add(target); // A copy has taken the number, so a reload finds it in place of the original.
+        unfinished.add(target); // A copy has taken the number, so a reload may find it instead of the original.
         return target;
     }
 
@@ -170,6 +170,9 @@ public final class GraphPatch {
      */
     public Map<Long, Object> takeObjects(long highest) {
         Map<Long, Object> all = objects == null ? new HashMap<>() : objects;
+        if (copies != null) {
+            all.putAll(copies.unpublishedOriginals()); // Their holders do not refer to the copies yet.
+        }
         forgetObjects();
         addReachable(all); // Also refills keys and numbers, which no longer matter without a further patch.
         all.keySet().removeIf(number -> number == 0 || number > highest);
