@@ -66,6 +66,12 @@ class HeldPartsProgramsTest {
         check(36_536_556_986_157L, folder);
     }
 
+    /** A transaction is rejected after an empty immutable list has left the state. */
+    @Test
+    void formerPart_isNotTakenForAnEdit(@TempDir Path folder) {
+        check(1_086, folder);
+    }
+
     private static void check(long seed, Path folder) {
         DataSource database = TestDatabase.emptyInMemory();
         Path own = folder.resolve("seed" + seed);

@@ -152,6 +152,9 @@ public final class LocalEdits {
             return Edit.NONE;
         }
         LiveComparison earlier = base();
+        if (earlier != null && later == null && !earlier.hasRecord(number)) {
+            return Edit.NONE; // The object had already left the state.
+        }
         if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {
             return Edit.LOCAL;
         }
