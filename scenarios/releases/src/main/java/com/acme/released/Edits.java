@@ -4,6 +4,7 @@ import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.Workflows;
 import java.time.Duration;
 
@@ -30,10 +31,14 @@ final class Edits {
 
     /** Returns the state of a run, its activity, and its number of unread messages. */
     static String status(String document) {
-        return Workflows.find("index", document)
-                .map(run -> run.state() + " " + run.progress().activity() + " "
-                        + run.progress().unreadMessages().size())
-                .orElse("absent");
+        try {
+            return Workflows.find("index", document)
+                    .map(run -> run.state() + " " + run.progress().activity() + " "
+                            + run.progress().unreadMessages().size())
+                    .orElse("absent");
+        } catch (WorkflowException replaced) {
+            return replaced.toString(); // A waiting message has started the next run since the lookup.
+        }
     }
 
     @Workflow(name = "index", keep = "36500d", keepFailed = "36500d")
