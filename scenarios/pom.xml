@@ -35,6 +35,7 @@
         <module>remote</module>
         <module>sites</module>
         <module>soak</module>
+        <module>stops</module>
         <module>suites</module>
         <module>starter</module>
         <module>toolchain</module>

@@ -11,7 +11,8 @@ module dev.reknit.store {
             dev.reknit.backup,
             dev.reknit.durable,
             dev.reknit.jdbc,
-            dev.reknit.shipping;
+            dev.reknit.shipping,
+            dev.reknit.workflow;
 
     uses dev.reknit.runtime.store.FolderLocator;
     uses dev.reknit.runtime.store.KeyProvider;

@@ -272,8 +272,12 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private int report(StorePlace place, Findings found, List<String> keys) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        RepairPlan plan =
-                from == null || !found.isDamaged() || !found.unreadable().isEmpty() ? null : plan(place);
+        RepairPlan plan = from == null
+                        || !found.isDamaged()
+                        || !found.unreadable().isEmpty()
+                        || !found.forks().isEmpty()
+                ? null
+                : plan(place);
         if (json) {
             Map<String, Object> map = FindingsReport.asMap(found);
             if (!keys.isEmpty()) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param gaps a sentence with the remedy for each object that is not lost, but whose commits build on a missing
  *     checkpoint
  * @param unreadable a sentence for each object whose intact records make up no state; see {@link #withStates}
+ * @param forks a sentence for each object that two writers have changed; see {@link #withStates}
  * @param tooLarge the names of the states that were not read, because they did not fit in the heap
  * @param unknown why {@code missing}, {@code lost} and {@code gaps} could not be determined; null if they were
  *     determined
@@ -41,6 +42,7 @@ public record Findings(
         List<Identity> lost,
         List<String> gaps,
         List<String> unreadable,
+        List<String> forks,
         List<String> tooLarge,
         @Nullable String unknown) {
     private Findings(
@@ -49,7 +51,7 @@ public record Findings(
             List<Identity> lost,
             List<String> gaps,
             @Nullable String unknown) {
-        this(verification, missing, lost, gaps, List.of(), List.of(), unknown);
+        this(verification, missing, lost, gaps, List.of(), List.of(), List.of(), unknown);
     }
 
     public static Findings of(Folder folder, @Nullable KeyProvider keys) {
@@ -102,7 +104,8 @@ public record Findings(
         } catch (CannotException | StoreException e) {
             failure = e.getMessage();
         }
-        return new Findings(verification, missing, lost, gaps, check.unreadable(), check.tooLarge(), failure);
+        return new Findings(
+                verification, missing, lost, gaps, check.unreadable(), check.forks(), check.tooLarge(), failure);
     }
 
     private static List<String> gaps(StoreView store, List<Identity> lost) {
@@ -126,7 +129,8 @@ public record Findings(
                 || !missing.isEmpty()
                 || !lost.isEmpty()
                 || !gaps.isEmpty()
-                || !unreadable.isEmpty();
+                || !unreadable.isEmpty()
+                || !forks.isEmpty();
     }
 
     /** Returns 0 only if every check was made and found nothing. */
@@ -145,6 +149,7 @@ public record Findings(
         lost.forEach(each -> damage.add(Texts.object(each) + " cannot be recovered"));
         damage.addAll(gaps);
         damage.addAll(unreadable);
+        damage.addAll(forks);
         return damage;
     }
 

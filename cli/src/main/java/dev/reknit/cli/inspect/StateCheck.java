@@ -17,6 +17,7 @@ final class StateCheck {
 
     private final Set<String> unreadable = new LinkedHashSet<>();
     private final List<String> tooLarge = new ArrayList<>();
+    private final List<String> forks = new ArrayList<>();
 
     void run(StoreView store) {
         if (!fitsInHeap(() -> checkAll(store))) {
@@ -26,6 +27,9 @@ final class StateCheck {
 
     private void checkAll(StoreView store) {
         StoredStates states = ObjectState.reader(store, PointInTime.NEWEST);
+        states.forks()
+                .forEach((object, position) -> forks.add(Texts.object(object) + ": the commit at position " + position
+                        + " ignores an earlier one, so calls may be missing"));
         List<Identity> batch = new ArrayList<>();
         for (Iterator<StoredObject> all = Holdings.of(store).all().iterator(); all.hasNext(); ) {
             batch.add(all.next().identity());
@@ -68,5 +72,9 @@ final class StateCheck {
 
     List<String> tooLarge() {
         return List.copyOf(tooLarge);
+    }
+
+    List<String> forks() {
+        return List.copyOf(forks);
     }
 }

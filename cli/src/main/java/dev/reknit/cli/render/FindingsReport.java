@@ -42,6 +42,7 @@ public final class FindingsReport {
         }
         findings.gaps().forEach(each -> out.println("GAP      " + each));
         findings.unreadable().forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
+        findings.forks().forEach(each -> out.println("FORK     " + Texts.plain(each)));
         for (String each : findings.tooLarge()) {
             out.println("skipped  " + each + " does not fit in the heap; its checksums are right. To read it too,"
                     + " use a larger heap, such as JAVA_OPTS=-Xmx4g.");
@@ -49,6 +50,10 @@ public final class FindingsReport {
         if (!findings.unreadable().isEmpty()) {
             out.println(
                     "The files are intact, so reknit repair cannot help. Restore these objects from a backup with reknit restore, or remove them.");
+        } else if (!findings.forks().isEmpty()) {
+            out.println(
+                    "The files are intact, so reknit repair cannot help. Compare these objects with your own records;"
+                            + " reknit log shows their commits. Correct them, then call Checkpoints.compact to end this report.");
         } else if (findings.isDamaged() && hasCopy) {
             out.println("The store is damaged.");
         } else if (findings.isDamaged()) {
@@ -75,6 +80,9 @@ public final class FindingsReport {
         map.put("gaps", findings.gaps());
         if (!findings.unreadable().isEmpty()) {
             map.put("unreadable", findings.unreadable());
+        }
+        if (!findings.forks().isEmpty()) {
+            map.put("forks", findings.forks());
         }
         if (!findings.tooLarge().isEmpty()) {
             map.put("tooLarge", findings.tooLarge());

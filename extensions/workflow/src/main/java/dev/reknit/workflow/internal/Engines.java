@@ -7,6 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.store.internal.StoreClosings;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.ChildRun;
@@ -170,6 +171,7 @@ public final class Engines {
         // FolderRunStore also serves an unshared database. A replicated or shared store needs a provider.
         if (stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
             stores.named(name, loader); // Opens the store, with the application's class loader.
+            StoreClosings.of(environment).addEngine(name, () -> close(name));
             return new FolderRunStore(name);
         }
         for (RunStoreProvider each : Parts.of(RunStoreProvider.class, loader)) {
@@ -180,6 +182,17 @@ public final class Engines {
         }
         throw new IllegalStateException("The store " + name
                 + " cannot hold workflows. Use a folder, an unshared database or shared PostgreSQL");
+    }
+
+    private synchronized void close(String store) {
+        Engine engine = engines.get(store);
+        if (engine != null) {
+            try {
+                engine.close();
+            } finally {
+                engines.remove(store);
+            }
+        }
     }
 
     private synchronized void close() {

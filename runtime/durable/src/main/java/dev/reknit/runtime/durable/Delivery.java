@@ -11,6 +11,7 @@ import dev.reknit.runtime.durable.outbox.SharedDelivery;
 import dev.reknit.runtime.durable.outbox.SharedOutboxes;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Daemons;
 import java.util.ArrayList;
@@ -73,6 +74,9 @@ public final class Delivery<T> {
 
     /** Whether a timer will resume delivery. New messages do not shorten the delay. */
     private volatile boolean paused;
+
+    /** Set when the store begins to close. The next object with this key delivers the remaining messages. */
+    private volatile boolean stopped;
 
     /** The failed attempts of the next message. Confined to the delivery thread. */
     private int failures;
@@ -176,12 +180,25 @@ public final class Delivery<T> {
             shared.await(TimeUnit.SECONDS.toMillis(LONGEST_WAIT_SECONDS));
             return;
         }
+        awaitWorker(TimeUnit.SECONDS.toNanos(LONGEST_WAIT_SECONDS));
+    }
+
+    /** Begins no further delivery, and waits for a running one until a value of {@link System#nanoTime}. */
+    @Internal
+    public void stop(long deadlineNanos) {
+        stopped = true;
+        if (executor.getActiveCount() > 0) {
+            awaitWorker(deadlineNanos - System.nanoTime());
+        }
+    }
+
+    private void awaitWorker(long nanos) {
         if (outbox.size() == 0 || Thread.currentThread() == worker) {
             return;
         }
         try {
             // The executor has one thread, so an empty task ends after the deliveries before it.
-            Object unused = executor.submit(() -> {}).get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
+            Object unused = executor.submit(() -> {}).get(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
@@ -233,7 +250,7 @@ public final class Delivery<T> {
 
     /** Returns the next message once the call that added it is committed and durable; null if no message is due. */
     private @Nullable T awaitNextDurable() {
-        if (paused) {
+        if (paused || stopped || owner.store().isClosed()) {
             return null;
         }
         long position;
@@ -267,7 +284,9 @@ public final class Delivery<T> {
         try {
             outbox.handler().deliver(message);
         } catch (Throwable failure) {
-            handleFailure(failure);
+            if (!owner.store().isClosed()) { // Otherwise the close may have caused the failure.
+                handleFailure(failure);
+            }
             return;
         }
         failures = 0;

@@ -157,6 +157,22 @@ public final class StoredStates {
     }
 
     /**
+     * Returns the objects that two writers have changed since the last compaction, each with the position of a commit
+     * that ignores an earlier one.
+     */
+    @Internal
+    public Map<Identity, Long> forks() {
+        Map<Identity, Long> forks = new LinkedHashMap<>();
+        for (ObjectHistory each : timeline.objects()) {
+            long position = each.forkAfter(timeline.packedUpTo());
+            if (position != 0) {
+                forks.put(each.identity(), position);
+            }
+        }
+        return forks;
+    }
+
+    /**
      * Follows the logged states of an object, and notes the first redo record whose base was not reached. Only a redo
      * record, which occupies one position, is reported; a longer logged checkpoint is just skipped.
      */

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -361,14 +362,20 @@ public final class InstanceLock extends ReentrantLock {
      * @return false if the lock was not released in time
      */
     public boolean await() {
-        return acquireOutsideCall(/* breaksDeadlock= */ false);
+        return awaitUnless(() -> false);
+    }
+
+    /** As {@link #await}, but also returns false soon after a condition has become true. */
+    @Internal
+    public boolean awaitUnless(BooleanSupplier givesUp) {
+        return acquireOutsideCall(/* breaksDeadlock= */ false, givesUp);
     }
 
     /**
      * Acquires the lock. Only application threads break a deadlock by throwing; Reknit's own threads keep waiting until
      * an application thread has done so.
      */
-    private boolean acquireOutsideCall(boolean breaksDeadlock) {
+    private boolean acquireOutsideCall(boolean breaksDeadlock, BooleanSupplier givesUp) {
         if (tryLock()) {
             return true;
         }
@@ -378,7 +385,7 @@ public final class InstanceLock extends ReentrantLock {
         try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for the end of a checkpointed call")) {
             while (true) {
                 long left = limit.updateRemaining(clock.nanoTime());
-                if (left <= 0) {
+                if (left <= 0 || givesUp.getAsBoolean()) {
                     return false;
                 }
                 try {
@@ -440,7 +447,7 @@ public final class InstanceLock extends ReentrantLock {
             refusal = null;
             return;
         }
-        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
+        if (!acquireOutsideCall(/* breaksDeadlock= */ true, () -> false)) {
             throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
                     + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
         }
@@ -449,6 +456,12 @@ public final class InstanceLock extends ReentrantLock {
         } finally {
             unlock();
         }
+    }
+
+    /** As {@link #refuse}, but does not wait: a running call is rejected at its end. */
+    @Internal
+    public void refuseAtOnce(String why) {
+        refusal = why;
     }
 
     /** Returns the reason why changes are rejected, or null if the object may be changed. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /** A store that keeps a {@link Log} and its {@link Snapshots} in one folder (see {@code docs/format.md}). */
@@ -25,6 +26,11 @@ public final class FolderStore implements Store {
     private final Folder folder;
     private final Log log;
     private final Snapshots snapshots;
+
+    /** Shared by the operations that change files, and exclusive for setting {@link #isClosed}. */
+    private final StampedLock changes = new StampedLock();
+
+    private boolean isClosed;
 
     private FolderStore(Folder folder, Log log, Snapshots snapshots) {
         this.folder = folder;
@@ -195,7 +201,12 @@ public final class FolderStore implements Store {
     @Override
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         log.awaitDurable(position);
-        return snapshots.write(position, writer);
+        long stamp = beginChange();
+        try {
+            return snapshots.write(position, writer);
+        } finally {
+            changes.unlockRead(stamp);
+        }
     }
 
     @Override
@@ -215,18 +226,39 @@ public final class FolderStore implements Store {
 
     @Override
     public void deleteSnapshot(Snapshot snapshot) {
-        log.access().closeSnapshot(snapshot);
-        snapshots.delete(snapshot);
+        change(() -> {
+            log.access().closeSnapshot(snapshot);
+            snapshots.delete(snapshot);
+        });
     }
 
     @Override
     public void prune(long before) {
-        log.prune(before);
+        change(() -> log.prune(before));
     }
 
     @Override
     public void erase(RecordEraser eraser) {
-        log.erase(eraser);
+        change(() -> log.erase(eraser));
+    }
+
+    private void change(Runnable operation) {
+        long stamp = beginChange();
+        try {
+            operation.run();
+        } finally {
+            changes.unlockRead(stamp);
+        }
+    }
+
+    /** Keeps the folder locked during a change of its files, since the next owner would not know of a later change. */
+    private long beginChange() {
+        long stamp = changes.readLock();
+        if (isClosed) {
+            changes.unlockRead(stamp);
+            throw new StoreException("The store in " + folder + " is closed.", null);
+        }
+        return stamp;
     }
 
     @Override
@@ -275,6 +307,9 @@ public final class FolderStore implements Store {
     @Override
     public void close() {
         log.close();
+        long stamp = changes.writeLock();
+        isClosed = true;
+        changes.unlockWrite(stamp);
         close(folder);
     }
 

@@ -4,6 +4,7 @@ import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.store.internal.SoleWriter;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the part of the journal that a backup still needs. A fencing token is a record that rejects the writes of a lock's
  * former holder; {@link FencingTokens} adds these records and hides them from readers.
  */
-final class NamedStore extends ForwardingStore {
+final class NamedStore extends ForwardingStore implements SoleWriter.Wrapper {
     /** The value from which positions are assigned to records that are not saved. It is above every real position. */
     private static final long UNSAVED = 1L << 62;
 
@@ -42,6 +43,15 @@ final class NamedStore extends ForwardingStore {
         if (onFailure == OnFailure.MEMORY && store.files() instanceof RemoteFolder remote) {
             remote.failOnOutage();
         }
+    }
+
+    @Override
+    public Store innermost() {
+        Store inner = store;
+        while (inner instanceof ForwardingStore wrapper) {
+            inner = wrapper.store;
+        }
+        return inner;
     }
 
     @Override

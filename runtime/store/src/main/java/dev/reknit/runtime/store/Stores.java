@@ -9,6 +9,7 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.store.internal.StoreClosings;
 import dev.reknit.runtime.time.SystemTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,7 +80,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** Set by {@link #redirect}; null unless a test has replaced the configured stores. */
     private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
 
+    private final StoreClosings closings;
+
     private final List<Runnable> beforeClosing = new ArrayList<>();
+
     private final List<Runnable> atEnd = new ArrayList<>();
 
     /** The JVM's shutdown hook; null while none is registered. Only the system environment has one. */
@@ -88,12 +92,14 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private volatile boolean closedAtEnd;
 
     private Stores(Environment environment) {
+        this.closings = StoreClosings.of(environment);
         this.environment = environment;
         this.unusedSettings = new UnusedSettings(environment);
     }
 
     /** The stores of an environment. */
     public static Stores of(Environment environment) {
+        StoreClosings unused = StoreClosings.of(environment); // The factory of a part must not create another part.
         return environment.part(Stores.class, Stores::new);
     }
 
@@ -139,8 +145,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * the thread's context class loader finds.
      *
      * @throws IllegalStateException if a store of that name already exists
+     * @throws StoreException if the name is being closed
      */
     public synchronized void bind(String name, Store store) {
+        closings.checkNotClosing(name);
         if (ordinary.containsKey(name)) {
             throw new IllegalStateException(
                     "There is a store " + name + " already, in " + ordinary.get(name) + ". Bind before its first use.");
@@ -180,16 +188,26 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
-    /** Closes one store; does nothing if there is none of that name. */
+    /**
+     * Stops serving the workflows of one store, saves its durable objects, and closes it. Does nothing if there is none
+     * of that name, or if it is shared or replicated. A later request opens the name from the configuration, even if it
+     * was bound.
+     */
     public void close(String name) {
-        Store store;
-        synchronized (this) {
-            store = ordinary.remove(name);
-            bound.remove(name);
-        }
-        if (store != null) {
-            runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
-        }
+        closings.closeOne(name, tasks -> {
+            tasks.forEach(each -> runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "store " + name, each));
+            Store store;
+            synchronized (this) {
+                store = ordinary.get(name);
+            }
+            if (store != null) {
+                runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
+                synchronized (this) {
+                    ordinary.remove(name, store);
+                    bound.remove(name);
+                }
+            }
+        });
     }
 
     // ---- shared and replicated stores
@@ -324,6 +342,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     private StoreSettings beginOpening(
             String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
+        closings.checkNotClosing(name);
         if (toBindAgain.contains(name)) {
             throw new IllegalStateException("Store " + name + " was bound by the application and closed by "
                     + "Reknit.shutdown(). Bind it again, or shut down after the last use of its objects.");
@@ -497,7 +516,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     // ---- closing
     // The stores end in one of three ways:
-    // - close() runs the beforeClosing tasks, and closes all stores. A later request opens a store again;
+    // - close() runs the beforeClosing tasks, and closes all stores. A later request reopens a store;
     // - shutdown() does the same, but a bound name must be bound again before its next use;
     // - end(), which the JVM's shutdown hook calls, runs the atEnd tasks and Store.end(), and leaves the stores open.
 
@@ -530,16 +549,19 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         atEnd.add(0, task);
     }
 
-    /** Closes all stores, even if some fail to close. A later request for a name reopens its store. */
+    /**
+     * Closes all stores, even if some fail to close. Concurrent callers wait for one close. A later request for a name
+     * reopens its store.
+     */
     @Override
     public void close() {
         unusedSettings.report();
-        for (Runnable each : tasksIfInUse(beforeClosing)) {
-            runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
-        }
-        for (Map.Entry<String, Store> each : removeOrdinary().entrySet()) {
-            runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
-        }
+        closings.closeAll(() -> runIfInUse(beforeClosing), this::closeStores);
+    }
+
+    private void closeStores() {
+        runIfInUse(closings.tasks());
+        open().keySet().forEach(this::close);
         removeShared().forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
         removeReplicated()
                 .forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
@@ -567,9 +589,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public void end() {
         unusedSettings.report();
-        for (Runnable each : tasksIfInUse(atEnd)) {
-            runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
-        }
+        runIfInUse(atEnd);
         open().forEach((name, store) -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::end));
     }
 
@@ -596,18 +616,15 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return closedAtEnd;
     }
 
+    private void runIfInUse(List<Runnable> tasks) {
+        tasksIfInUse(tasks).forEach(each -> runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each));
+    }
+
     /** Returns a copy of the tasks, or none if no ordinary or shared store is open. */
     private synchronized List<Runnable> tasksIfInUse(List<Runnable> registered) {
         return ordinary.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty)
                 ? List.of()
                 : List.copyOf(registered);
-    }
-
-    private synchronized Map<String, Store> removeOrdinary() {
-        Map<String, Store> all = new LinkedHashMap<>(ordinary);
-        ordinary.clear();
-        bound.clear();
-        return all;
     }
 
     private synchronized List<SharedStore> removeShared() {

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.SnapshotOutput;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges an incremental checkpoint and the checkpoints that it builds on into one full checkpoint. It reads only their
@@ -52,10 +53,12 @@ final class CheckpointMerge {
     }
 
     /**
-     * Writes and returns a full checkpoint with the state of the newest increment.
+     * Writes and returns a full checkpoint with the state of the newest increment. Returns null if a call holds the
+     * object for too long.
      *
      * @throws dev.reknit.FaultToleranceException if a file cannot be read or written; the existing files are intact
      */
+    @Nullable
     StoredCheckpoint run() {
         for (StoredCheckpoint each : chain) {
             store.storage().readSnapshot(each.snapshot(), (recordNumber, type, data) -> {
@@ -68,7 +71,10 @@ final class CheckpointMerge {
         }
         CheckpointHeader header = newest.header().asFull();
         merge.keep(header.root()); // Keeps all that is reachable from the durable object.
-        forgetUnreachable();
+        if (!object.lock().awaitUnless(store::isDraining)) {
+            return null;
+        }
+        forgetUnreachableAndUnlock();
         Snapshot written = store.storage().writeSnapshot(newest.position(), output -> write(header, output));
         return new StoredCheckpoint(written, header);
     }
@@ -77,9 +83,7 @@ final class CheckpointMerge {
      * Marks the unreachable parts as unsaved. Parts that the journal has referred to in the meantime are exempt, and
      * stay in the file.
      */
-    private void forgetUnreachable() {
-
-        object.lock().lock();
+    private void forgetUnreachableAndUnlock() {
         try {
             table.forEachReferred(number -> {
                 if (merge.has(number)) {

@@ -186,11 +186,15 @@ final class CheckpointTask {
 
     /**
      * Acquires the object's lock, and returns false on timeout. At shutdown the wait is limited to a few seconds: a
-     * running call may itself be waiting for the exit, as after {@code System.exit}.
+     * running call may itself be waiting for the exit, as after {@code System.exit}. During a close, that limit
+     * applies to every checkpoint, since the final ones queue behind it.
      */
     private boolean acquireLock() {
         if (reason != CheckpointReason.SHUTDOWN) {
-            return object.lock().await();
+            boolean isLocked = object.lock().awaitUnless(store::isDraining);
+            if (isLocked || !store.isDraining()) {
+                return isLocked;
+            }
         }
         try {
             return object.lock().tryLock(MAX_SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
@@ -384,6 +388,9 @@ final class CheckpointTask {
         }
         try {
             StoredCheckpoint full = new CheckpointMerge(object, unsaved.table(), chain).run();
+            if (full == null) {
+                return;
+            }
             store.checkpointIndex().replace(newest, full);
             journal.buildOn(full);
             store.storage().deleteSnapshot(newest.snapshot());
@@ -471,7 +478,7 @@ final class CheckpointTask {
      * the exception, or a trigger tries again.
      */
     private RuntimeException lockTimeout() {
-        if (reason != CheckpointReason.SHUTDOWN) {
+        if (reason != CheckpointReason.SHUTDOWN && !store.isDraining()) {
             return new LockTimeoutException("No checkpoint of " + object
                     + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
                     + " checkpoint in it; if it needs the time, raise its lockTimeout");

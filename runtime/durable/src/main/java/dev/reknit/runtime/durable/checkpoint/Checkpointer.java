@@ -267,13 +267,16 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /**
      * Saves the changes before their timers expire, because memory is short. Does nothing while a call is running on
-     * the object. A failure is reported, and leaves the object pinned.
+     * the object, or the store is closing. A failure is reported, and leaves the object pinned.
      *
      * @param endsComparisons whether this save is the last comparison of the watched parts, so that they no longer pin
      *     the object
      */
     public void saveEarly(boolean endsComparisons) {
-        if (!object.saves() || isCallRunning() || object.store().writer().isThisThread()) {
+        if (!object.saves()
+                || isCallRunning()
+                || object.store().isDraining()
+                || object.store().writer().isThisThread()) {
             return;
         }
         boolean hasCancelledComparisons = endsComparisons && pin.cancelComparisons();

@@ -261,6 +261,9 @@ public final class ObjectContext {
      * is ready. Takes the lock, so a running call ends first.
      */
     public void fence(@Nullable String why) {
+        if (why == null && store.isClosed()) {
+            return; // The fence of the closed store stays.
+        }
         lock.refuse(why); // Covers the calls that are not journaled; null lifts the refusal.
         if (why != null) {
             journal.close(why);
@@ -302,7 +305,13 @@ public final class ObjectContext {
     /** Closes the object, because its store is closed. Needs no lock. */
     public void storeClosed() {
         close("its store was closed");
-        journal.close("store " + store + " was closed, for example by Reknit.shutdown()"); // A more precise reason.
+        journal.close(store.whyClosed()); // A more precise reason.
+    }
+
+    /** Rejects all changes because the store is closed, but still allows a checkpoint. Needs no lock. */
+    public void fenceForClosedStore() {
+        lock.refuseAtOnce(store.whyClosed() + "; get or construct " + this + " again");
+        journal.close(store.whyClosed());
     }
 
     /** Closes the object and rejects all changes, including changes by calls that are not journaled. */

@@ -39,6 +39,9 @@ public interface ObjectExtension {
     /** Called when the object is about to be released, and still accepts calls. May block. */
     default void releasing() {}
 
+    /** Called when the store begins to close. May wait for running work until a value of {@link System#nanoTime}. */
+    default void closing(long deadlineNanos) {}
+
     /** Called when an object that was {@link ObjectState#READY} has been released. */
     default void released() {}
 

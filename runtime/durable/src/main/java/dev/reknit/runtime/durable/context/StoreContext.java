@@ -10,6 +10,7 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,7 @@ public final class StoreContext {
      */
     private volatile boolean exiting = ExitHook.isExiting();
 
+    private volatile boolean draining;
     private volatile boolean closed;
 
     /**
@@ -132,8 +134,29 @@ public final class StoreContext {
         exiting = true;
     }
 
+    /** Returns whether a close has begun, and waits for the checkpoint writer. Stays true afterwards. */
+    public boolean isDraining() {
+        return draining;
+    }
+
+    public void markDraining() {
+        draining = true;
+    }
+
     public boolean isClosed() {
         return closed;
+    }
+
+    /** Returns a clause for the exceptions of a closed store. */
+    public String whyClosed() {
+        return "store " + name + " was closed, for example by Reknit.shutdown()";
+    }
+
+    /** Throws if the store is closed, or is writing its last checkpoints. */
+    public void checkOpen(Object subject) {
+        if (closed) {
+            throw new StoreException(subject + " is not available: " + whyClosed() + ". Try again.", null);
+        }
     }
 
     public void markClosed() {

@@ -85,6 +85,16 @@ final class BasePacks {
         }
     }
 
+    /** Returns an object's id in the journal; 0 if it has no entry, or its block is damaged. */
+    long numberOf(Identity identity) {
+        try {
+            PackedObject packed = packs.find(identity);
+            return packed == null ? 0 : packed.number();
+        } catch (StoreCorruptException reportedWhenNeeded) {
+            return 0;
+        }
+    }
+
     /** Returns the objects of intact blocks, lazily and in order. */
     Stream<PackedObject> intact() {
         PackCursor all = new PackCursor(packs.all(), damagedRange -> {});

@@ -16,6 +16,7 @@ import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,6 +47,10 @@ final class HistoryIndex {
 
     private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
     private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
+    /** The commits after the packs whose object no earlier record names, by object number. */
+    private final Map<Long, List<ObjectHistory.Logged>> unnamed = new HashMap<>();
+
+    private final boolean indexesAll;
     /** The store of each indexed file, by file number. A file that several stores have is indexed once. */
     private final Map<Long, Store> storeBySnapshot = new HashMap<>();
 
@@ -56,6 +61,7 @@ final class HistoryIndex {
     HistoryIndex(@Nullable Identity only) {
         // A renamed object keeps its key.
         this.isIndexed = each -> only == null || Objects.equals(each.key(), only.key());
+        this.indexesAll = only == null;
     }
 
     /**
@@ -100,7 +106,7 @@ final class HistoryIndex {
     private void noteContent(JournalRecord record, BasePacks packs) {
         long position = record.position();
         if (record instanceof JournalRecord.Commit redo) {
-            noteCommit(position, redo.commit());
+            noteCommit(position, redo.commit(), packs);
         } else if (record instanceof JournalRecord.Declared declared) {
             Declaration declaration = declared.declaration();
             ObjectHistory object =
@@ -129,7 +135,7 @@ final class HistoryIndex {
         }
     }
 
-    private void noteCommit(long position, CommitRecord commit) {
+    private void noteCommit(long position, CommitRecord commit, BasePacks packs) {
         for (CommitRecord.Section each : commit.sections()) {
             ObjectHistory object = byNumber.get(each.object());
             if (object != null && each.isInline()) {
@@ -138,7 +144,21 @@ final class HistoryIndex {
             } else if (object != null) {
                 // The changes were too large for this record, and precede it.
                 object.addCommit(each.spilledAt(), position);
+            } else if (indexesAll && each.isInline() && packs.isAny() && position > packs.position()) {
+                unnamed.computeIfAbsent(each.object(), any -> new ArrayList<>())
+                        .add(loggedState(position, commit, each));
             }
+        }
+    }
+
+    /** Assigns the commits without a declaration by the numbers in the pack entries, as recovery does. */
+    void assignUnnamed(BasePacks packs) {
+        if (!unnamed.isEmpty()) {
+            packs.intact()
+                    .filter(each -> unnamed.containsKey(each.number()) && !byNumber.containsKey(each.number()))
+                    .forEach(each -> register(each.identity(), each.number()));
+            unnamed.forEach((number, commits) -> find(number).ifPresent(object -> commits.forEach(object::add)));
+            unnamed.clear();
         }
     }
 

@@ -290,6 +290,35 @@ public final class ObjectHistory {
         return Objects.requireNonNullElse(removals.floor(until), 0L);
     }
 
+    // ---- signs of a second writer
+
+    /**
+     * Returns the position of the first record after a position that ignores an earlier commit; 0 if there is none. One
+     * writer builds each redo record on the previous one, and creates an object only once between two removals.
+     */
+    public long forkAfter(long position) {
+        long previous = 0;
+        for (Logged each :
+                logged.tailMap(lastRemovalUpTo(Long.MAX_VALUE), false).values()) {
+            boolean isRedo = each.first() == each.last();
+            if (!isRedo || hasAbortedChanges(each.last(), Long.MAX_VALUE)) {
+                continue;
+            }
+            boolean ignoresPrevious = each.base() == 0
+                    ? previous != 0
+                            && creations
+                                            .subSet(lastRemovalUpTo(previous), each.last())
+                                            .size()
+                                    > 1
+                    : each.base() < previous;
+            if (ignoresPrevious && each.last() > position) {
+                return each.last();
+            }
+            previous = each.last();
+        }
+        return 0;
+    }
+
     // ---- recipes
 
     /**

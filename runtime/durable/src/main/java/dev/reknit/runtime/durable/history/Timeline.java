@@ -122,6 +122,10 @@ public final class Timeline {
         // Records that are destroyed, but that the packs replace, count as pruned, together with those before them.
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> index.register(identity, number));
+        long numberOfOnly = only == null ? 0 : packs.numberOf(only);
+        if (only != null && numberOfOnly != 0) {
+            index.register(only, numberOfOnly);
+        }
         // Index the journal, and find the last position of the moment.
         journal.readEncoded(0, (position, type, data) -> {
             int bytes = data.remaining();
@@ -134,6 +138,7 @@ public final class Timeline {
             index.note(record, bytes, packs);
             noteTime(position, CheckpointStamp.millisOf(record));
         });
+        index.assignUnnamed(packs);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.Durability;
 import dev.reknit.LockTimeoutException;
@@ -33,10 +34,10 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.store.internal.SoleWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,8 +68,6 @@ import org.jspecify.annotations.Nullable;
  * object has an instance of this class to itself ({@link #openForOneObject}).
  */
 public final class DurableStore {
-    /** How often a shutdown checkpoints an object that other threads keep changing. */
-    private static final int MAX_FINAL_ROUNDS = 3;
 
     /**
      * Limits how often the journal is pruned, since pruning visits every indexed object. With n indexed objects, the
@@ -125,6 +124,10 @@ public final class DurableStore {
     /** The checkpoints since the journal was last pruned. Confined to the checkpoint writer. */
     private int unprunedCheckpoints;
 
+    /** Set from {@link #drain} until {@link #close}. */
+    @GuardedBy("this")
+    private @Nullable FinalSaves draining;
+
     private DurableStore(String name, Function<DurableStore, StoreContext> creation, OtherStores otherStores) {
         this.context = creation.apply(this);
         this.otherStores = otherStores;
@@ -149,7 +152,7 @@ public final class DurableStore {
      * Opens a store that belongs to this process: builds its index, and completes interrupted deletions.
      *
      * @param packs creates the extension that manages the store's packs, which a deletion has to rewrite
-     * @throws StoreException if the store cannot be read
+     * @throws StoreException if the store cannot be read, or another instance writes to it
      */
     public static DurableStore open(
             String name,
@@ -157,19 +160,25 @@ public final class DurableStore {
             Environment environment,
             OtherStores otherStores,
             Function<DurableStore, StoreExtension> packs) {
-        DurableStore opened = new DurableStore(
-                name,
-                self -> new StoreContext(
-                        name,
-                        store,
-                        environment,
-                        new CheckpointWriter(name),
-                        self.createMeters(name, store, environment),
-                        /* ofOneObject= */ false),
-                otherStores);
-        opened.context.extend(packs.apply(opened));
-        opened.load();
-        return opened;
+        SoleWriter.acquire(name, store);
+        try {
+            DurableStore opened = new DurableStore(
+                    name,
+                    self -> new StoreContext(
+                            name,
+                            store,
+                            environment,
+                            new CheckpointWriter(name),
+                            self.createMeters(name, store, environment),
+                            /* ofOneObject= */ false),
+                    otherStores);
+            opened.context.extend(packs.apply(opened));
+            opened.load();
+            return opened;
+        } catch (Throwable failure) {
+            SoleWriter.release(store);
+            throw failure;
+        }
     }
 
     /** Opens the store of {@linkplain StoreContext#isOfOneObject one object}, which has no packs. */
@@ -302,6 +311,7 @@ public final class DurableStore {
         lock.lock(); // Lock first, so that a thread which finds the claim can wait for the recovery.
         try {
             Identity conflict = claim.apply(durable);
+            context.checkOpen(object.identity()); // After the claim, so that a later close finds the object.
             if (conflict != null) {
                 return conflict;
             }
@@ -393,6 +403,7 @@ public final class DurableStore {
         List<DurableObject> alive = claims.reserve(identities); // Blocks new claims until claims.free.
         CompletableFuture<@Nullable Void> deleted;
         try {
+            context.checkOpen(identities);
             alive.forEach(DurableObject::delete);
             deleted = submit(() -> {
                 Deletion deletion = new Deletion(this);
@@ -561,7 +572,7 @@ public final class DurableStore {
         if (!isClosed()) {
             context.extensions().forEach(StoreExtension::stopping);
             context.markEnding();
-            saveChanged();
+            new FinalSaves().saveChanged(durables());
             try {
                 endRun(Durability.SYNC); // This also makes all earlier records durable.
             } catch (StoreFailedException reported) {
@@ -571,44 +582,40 @@ public final class DurableStore {
         }
     }
 
-    /** Checkpoints the changed objects, and detaches from the store, which is about to be closed. */
+    /**
+     * Begins a close: checkpoints the changed objects, and lets the running calls end. Objects can still be loaded and
+     * changed meanwhile.
+     */
+    public synchronized void drain(GracePeriod grace) {
+        if (draining == null && !isClosed()) {
+            FinalSaves saves = new FinalSaves();
+            draining = saves;
+            context.markDraining();
+            context.extensions().forEach(StoreExtension::stopping);
+            saves.saveChanged(durables());
+            saves.awaitWork(durables(), grace);
+        }
+    }
+
+    /** Saves and closes the objects, and detaches from the store, which is about to be closed. Idempotent. */
     public synchronized void close() {
-        context.extensions().forEach(StoreExtension::stopping);
+        drain(new GracePeriod());
+        FinalSaves saves = draining;
+        draining = null;
+        if (saves != null) {
+            context.markClosed();
+            saves.close(durables());
+            writer.shutdown();
+            endRun(Durability.ASYNC);
+            context.extensions().forEach(StoreExtension::closed);
+            SoleWriter.release(store);
+        }
+    }
+
+    /** Detaches from a store whose start has failed before any object was admitted, so that it can be tried again. */
+    public void abandon() {
         context.markClosed();
-
-        saveChanged();
-        durables().forEach(DurableObject::close);
-        writer.shutdown();
-        endRun(Durability.ASYNC);
-        context.extensions().forEach(StoreExtension::closed);
-    }
-
-    private void saveChanged() {
-        List<DurableObject> changed = durables();
-        for (int round = 0; round < MAX_FINAL_ROUNDS && !changed.isEmpty(); round++) {
-            changed = saveRound(changed);
-        }
-    }
-
-    /** Checkpoints the changed objects, and returns those that other threads have changed again meanwhile. */
-    private static List<DurableObject> saveRound(List<DurableObject> objects) {
-        Map<DurableObject, CompletableFuture<Boolean>> succeeded = new LinkedHashMap<>();
-        for (DurableObject each : objects) {
-            if (each.context().isReady()) {
-                succeeded.put(
-                        each,
-                        each.checkpointer()
-                                .request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
-                                .handle((done, failure) -> failure == null));
-            }
-        }
-        List<DurableObject> changedAgain = new ArrayList<>();
-        succeeded.forEach((each, written) -> {
-            if (written.join() && each.context().measures().changes() > 0) {
-                changedAgain.add(each);
-            }
-        });
-        return changedAgain;
+        SoleWriter.release(store);
     }
 
     /** Records that this run of the application has ended cleanly. */

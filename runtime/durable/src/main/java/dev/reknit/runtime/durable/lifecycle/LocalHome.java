@@ -108,6 +108,11 @@ public final class LocalHome extends StoreHome {
     }
 
     @Override
+    public void drain(GracePeriod grace) {
+        store.drain(grace);
+    }
+
+    @Override
     public void close() {
         store.close();
     }

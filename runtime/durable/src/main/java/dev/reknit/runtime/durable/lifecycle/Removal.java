@@ -64,6 +64,7 @@ final class Removal {
         existed = live.stream().anyMatch(each -> each.context().hasChangesToSave());
         CompletableFuture<@Nullable Void> withFiles = null;
         try {
+            store.context().checkOpen(identities.get(0));
             live.forEach(each -> InDoubtUnit.checkReleasable(each.context()));
             live.stream().filter(each -> !isClosedByUnit(each)).forEach(DurableObject::delete);
             store.writer().awaitClosedObjects();

@@ -21,6 +21,9 @@ public abstract class StoreHome implements ObjectHome {
     /** Notes that the application has released an object. */
     public void released(Identity identity) {}
 
+    /** Lets the running calls end before {@link #close}. Objects can still be loaded and changed meanwhile. */
+    public abstract void drain(GracePeriod grace);
+
     /** Saves and closes all objects, before the underlying store is closed. */
     public abstract void close();
 

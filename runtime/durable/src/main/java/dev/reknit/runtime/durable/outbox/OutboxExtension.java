@@ -37,6 +37,11 @@ public final class OutboxExtension implements ObjectExtension {
     }
 
     @Override
+    public void closing(long deadlineNanos) {
+        Delivery.of(owner).forEach(each -> each.stop(deadlineNanos));
+    }
+
+    @Override
     public void releasing() {
         Delivery.of(owner).forEach(Delivery::await);
     }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
+import dev.reknit.runtime.durable.lifecycle.StoreHome;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
@@ -148,6 +149,7 @@ public final class OutboxSweep {
      */
     private synchronized void load(String key) {
         try {
+            stopped |= home instanceof StoreHome open && open.isClosed();
             Object object = stopped ? null : loader.apply(key);
             if (object != null) {
                 ObjectContext loaded =

@@ -25,6 +25,7 @@ import dev.reknit.runtime.redundancy.StateTransfer;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.store.internal.StoreClosings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,9 +51,9 @@ public final class Durables {
     /** The cache of each store, by the name of the store. */
     private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
 
-    /** Whether {@link #stores} has been called before. */
+    /** Null until {@link #stores()} is called. Retained, since a test may switch the environment to other stores. */
     @GuardedBy("this")
-    private boolean isSetUp;
+    private @Nullable Stores stores;
 
     private volatile boolean isDetached;
     private volatile @Nullable Consumer<DurableObject> observer;
@@ -60,7 +61,7 @@ public final class Durables {
     private Durables(Environment environment) {
         this.environment = environment;
         this.hazards = new ReplayHazards(environment);
-        this.homes = new Homes(environment, this::stores, this::assemble);
+        this.homes = new Homes(environment, this::stores, this::assemble, this::stopSweeps);
     }
 
     public static Durables of(Environment environment) {
@@ -264,18 +265,23 @@ public final class Durables {
      * for closing them, and the {@link StateTransfer} by which pools copy the state of one durable object to another.
      */
     private synchronized Stores stores() {
-        Stores all = Stores.of(environment);
-        if (!isSetUp) {
-            isSetUp = true;
+        Stores all = stores;
+        if (all == null) {
+            all = Stores.of(environment);
+            stores = all;
             StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
-            all.beforeClosing(this::close);
+            all.beforeClosing(homes::drain);
+            StoreClosings.of(environment).tasks().add(this::close);
             all.atEnd(() -> homes.openStores().forEach(DurableStore::end));
         }
         return all;
     }
 
+    private void stopSweeps(String store) {
+        keyed.values().forEach(each -> each.stopSweepIn(store));
+    }
+
     private void close() {
-        keyed.values().forEach(KeyedObjects::close);
         homes.close();
         keyed.clear();
         caches.clear();

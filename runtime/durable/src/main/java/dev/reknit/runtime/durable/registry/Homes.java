@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.GracePeriod;
 import dev.reknit.runtime.durable.lifecycle.LocalHome;
 import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
@@ -18,13 +19,14 @@ import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
-import java.util.ArrayList;
+import dev.reknit.runtime.store.internal.StoreClosings;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +37,16 @@ final class Homes implements OtherStores {
     private final Environment environment;
     private final Supplier<Stores> stores;
     private final ObjectAssembly assembly;
+    /** Stops the background loads of the store with a name, which would reopen it. */
+    private final Consumer<String> stopLoads;
     /** Other threads see a store only once its transactions in doubt are resolved. */
     @GuardedBy("this")
     private final Map<String, LocalHome> local = new HashMap<>();
 
     private final Map<String, SharedHome> shared = new ConcurrentHashMap<>();
 
-    Homes(Environment environment, Supplier<Stores> stores, ObjectAssembly assembly) {
+    Homes(Environment environment, Supplier<Stores> stores, ObjectAssembly assembly, Consumer<String> stopLoads) {
+        this.stopLoads = stopLoads;
         this.environment = environment;
         this.stores = stores;
         this.assembly = assembly;
@@ -59,11 +64,17 @@ final class Homes implements OtherStores {
         if (store == null) {
             return local(name, loader);
         }
-        return shared.compute(
-                name,
-                (same, known) -> known != null && known.isOf(store)
-                        ? known
-                        : new SharedHome(name, store, environment, this, assembly));
+        SharedHome known = shared.get(name);
+        return known != null && known.isOf(store) ? known : openShared(name, loader);
+    }
+
+    private synchronized ObjectHome openShared(String name, @Nullable ClassLoader loader) {
+        // Either this throws, or close() waits for this monitor, and finds the new home.
+        StoreClosings.of(environment).checkNotClosing(name);
+        SharedStore store = stores.get().shared(name, loader);
+        return store == null
+                ? local(name, loader)
+                : shared.computeIfAbsent(name, same -> new SharedHome(name, store, environment, this, assembly));
     }
 
     boolean isReplicated(DurableClass type) {
@@ -71,35 +82,33 @@ final class Homes implements OtherStores {
     }
 
     private synchronized LocalHome local(String name, @Nullable ClassLoader loader) {
-        Store store = stores.get().named(name, loader);
         LocalHome known = local.get(name);
-        if (known == null || known.store().context().storage() != store) {
-            DurableStore opened = DurableStore.open(name, store, environment, this, Compactor::new);
+        if (known != null) {
+            return known;
+        }
+        StoreClosings.of(environment).addWriter(name, () -> close(name, openedLocal(name)));
+        Store store = stores.get().named(name, loader);
+        DurableStore opened = DurableStore.open(name, store, environment, this, Compactor::new);
+        LocalHome home = new LocalHome(opened, assembly);
+        // Register the store first: a listener may use it, and a store that this one asks for an outcome may in turn
+        // have to ask this one.
+        local.put(name, home);
+        try {
             StoreMonitor.install(opened);
-            opened.announce(loader); // Publishes the event that the store is open.
-            known = new LocalHome(opened, assembly);
-            // Register the store first: a store that this one asks for an outcome may in turn have to ask this one.
             // A standby is not started: asking for the outcome of an undecided transaction would decide it, which
             // only the primary site may do.
-            local.put(name, known);
             if (!store.isStandby()) {
-                start(opened, loader);
+                opened.resolveInDoubt(loader);
+                BackupExtension.install(opened, loader);
+                Compactor.of(opened).start(stores.get().settings(name, loader));
             }
-        }
-        return known;
-    }
-
-    @GuardedBy("this")
-    private void start(DurableStore opened, @Nullable ClassLoader loader) {
-        String name = opened.toString();
-        try {
-            opened.resolveInDoubt(loader);
-            BackupExtension.install(opened, loader);
-            Compactor.of(opened).start(stores.get().settings(name, loader));
         } catch (Throwable failure) {
             local.remove(name);
+            opened.abandon();
             throw failure;
         }
+        opened.announce(loader); // Publishes the event that the store is open.
+        return home;
     }
 
     @Override
@@ -108,9 +117,13 @@ final class Homes implements OtherStores {
     }
 
     @Override
-    public synchronized @Nullable DurableStore ifOpen(String name) {
-        LocalHome home = local.get(name);
+    public @Nullable DurableStore ifOpen(String name) {
+        LocalHome home = openedLocal(name);
         return home == null ? null : home.store();
+    }
+
+    private synchronized @Nullable LocalHome openedLocal(String name) {
+        return local.get(name);
     }
 
     /** Returns the local or shared home with a name; null if it is not open. */
@@ -119,19 +132,44 @@ final class Homes implements OtherStores {
         return home == null || home.isClosed() ? null : home;
     }
 
-    synchronized List<DurableStore> openStores() {
-        return Stream.<StoreHome>concat(local.values().stream(), shared.values().stream())
-                .flatMap(StoreHome::stores)
-                .toList();
+    List<DurableStore> openStores() {
+        return all().values().stream().flatMap(StoreHome::stores).toList();
+    }
+
+    /** Returns the open homes by name. The shared ones come first, since closing them may need a local one. */
+    private synchronized Map<String, StoreHome> all() {
+        Map<String, StoreHome> all = new LinkedHashMap<>(shared);
+        all.putAll(local);
+        return all;
+    }
+
+    /** Lets the running calls end before any home is closed, since a call may use several stores. */
+    void drain() {
+        GracePeriod grace = new GracePeriod();
+        all().forEach((name, home) -> {
+            stopLoads.accept(name);
+            home.drain(grace);
+        });
     }
 
     void close() {
-        shared.values().forEach(SharedHome::close);
-        List<LocalHome> closing;
-        synchronized (this) {
-            closing = new ArrayList<>(local.values());
-            local.clear();
+
+        all().forEach(this::close);
+    }
+
+    /** Closes a home, which stays registered meanwhile, so that requests reach its writer. */
+    private void close(String name, @Nullable StoreHome home) {
+        if (home == null) {
+            return;
         }
-        closing.forEach(LocalHome::close);
+        try {
+            home.close();
+        } finally {
+            synchronized (this) {
+                local.remove(name, home);
+                shared.remove(name, home);
+            }
+            stopLoads.accept(name);
+        }
     }
 }

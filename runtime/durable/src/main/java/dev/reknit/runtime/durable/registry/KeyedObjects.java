@@ -314,8 +314,9 @@ public final class KeyedObjects {
         }
     }
 
-    void close() {
-        OutboxSweep running = sweep.get();
+    /** Stops the sweep if the objects are in the given store. The next load starts another one. */
+    void stopSweepIn(String store) {
+        OutboxSweep running = type.store().equals(store) ? sweep.getAndSet(null) : null;
         if (running != null) {
             running.stop();
         }

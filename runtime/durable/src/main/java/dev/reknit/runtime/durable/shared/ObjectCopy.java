@@ -702,10 +702,17 @@ final class ObjectCopy {
         }
     }
 
-    /** Called when the store is closed. Does not wait for a running call. */
-    void close() {
+    /** Called when the store is closed. A running call may still commit, but no later call locks the row. */
+    void beginClosing() {
         ended = true;
-        durable.close();
+    }
+
+    /** Rejects the changes of an ended copy if its store is closed, since nothing would commit them. */
+    void closeIfClosing() {
+        if (home.isClosed()) {
+            durable.context().fenceForClosedStore();
+            durable.close();
+        }
     }
 
     static String removed(Identity identity) {

@@ -17,6 +17,7 @@ import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.GracePeriod;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
 import dev.reknit.runtime.durable.lifecycle.OtherStores;
@@ -223,6 +224,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 }
                 objectStore.claims().claim(durable); // Succeeds at once, since this store is new.
                 copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
+                checkOpen(identity); // A concurrent close() may have missed the new entry.
                 return true;
             });
             return isRegistered ? null : identity;
@@ -615,17 +617,25 @@ public final class SharedHome extends StoreHome implements Viewed {
         return closed;
     }
 
-    /** Saves and releases all objects, before the store is closed. */
     @Override
-    public void close() {
-        List<SharedObject> open = liveCopies().toList();
-        open.stream()
+    public void drain(GracePeriod grace) {
+        ownedObjects.values().forEach(each -> each.store.drain(grace));
+        liveCopies().forEach(each -> grace.afterCall(each.copy().durable().context(), () -> {}));
+        liveCopies()
                 .map(each -> each.request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                         .handle((done, reported) -> true))
                 .toList()
                 .forEach(CompletableFuture::join);
+    }
+
+    /** Closes and releases all objects, after {@link #drain}. */
+    @Override
+    public void close() {
         closed = true;
-        open.forEach(each -> each.copy().close());
+        List<ObjectCopy> open = liveCopies().map(SharedObject::copy).toList();
+        open.forEach(ObjectCopy::beginClosing);
+        GracePeriod grace = new GracePeriod();
+        open.forEach(each -> grace.afterCall(each.durable().context(), each::closeIfClosing));
         environment.states().removeNamed(name, SharedHome.class, this);
         store.beginClosing();
         ownedObjects.keySet().forEach(this::release);

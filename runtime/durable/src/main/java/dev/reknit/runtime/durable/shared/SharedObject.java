@@ -131,6 +131,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             // If an enclosing call is rolled back, it must restore this object's transient fields too.
             Residence.captureInOpenCall(this);
         }
+        if (!isRetained()) {
+            copy.closeIfClosing();
+        }
     }
 
     /** Returns with the Java lock. Unless the object has ended, it is then retained, and the call unlocks it. */

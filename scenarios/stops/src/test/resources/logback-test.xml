@@ -1,0 +1,4 @@
+<configuration>
+    <!-- Most calls of these tests fail on purpose. -->
+    <root level="OFF"/>
+</configuration>
