@@ -120,6 +120,8 @@
                         <postBuildHookScript>verify</postBuildHookScript>
                         <parallelThreads>2</parallelThreads>
                         <streamLogs>false</streamLogs>
+                        <!-- Also under maven.test.failure.ignore, since .ci/run finds only the failures of Surefire and Failsafe. -->
+                        <ignoreFailures>false</ignoreFailures>
                         <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto</mavenOpts>
                     </configuration>
                 </plugin>

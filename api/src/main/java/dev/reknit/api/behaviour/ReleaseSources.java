@@ -133,16 +133,21 @@ final class ReleaseSources {
         return changed;
     }
 
-    /** Returns the tests that name a resource or one of its folders. If none does, any test of its module may use it. */
+    /**
+     * Returns the tests that name a resource or one of its folders, or have the simple name of a class as a string. If
+     * none does, any test of its module may use it.
+     */
     private List<JavaSource> usersOf(String file) {
         List<JavaSource> ofModule = tests().stream()
                 .filter(each -> each.module().equals(JavaSource.moduleOf(file)))
                 .toList();
         String resource = file.replaceFirst(".*?/src/\\w+/resources/", "");
-        if (resource.equals(file) || IMPLICIT.matcher(resource).matches()) {
+        boolean isClass = COMPILED.matcher(file).matches();
+        if ((resource.equals(file) && !isClass) || IMPLICIT.matcher(resource).matches()) {
             return ofModule;
         }
-        List<String> names = List.of(resource.split("/"));
+        List<String> names =
+                isClass ? List.of(file.replaceFirst(".*/(.*)\\.java", "$1")) : List.of(resource.split("/"));
         List<JavaSource> naming = ofModule.stream()
                 .filter(test -> withFixtures(List.of(test)).stream()
                         .flatMap(each -> each.strings().stream())
