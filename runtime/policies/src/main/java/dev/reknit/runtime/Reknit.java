@@ -78,6 +78,8 @@ public final class Reknit {
      * server, or before closing a connection pool that a store uses. It is not needed when the JVM exits, or with the
      * Spring Boot starter.
      *
+     * <p>A call that runs meanwhile is either stored or throws. Concurrent callers of this method wait for one close.
+     *
      * <p>Existing durable objects reject journaled calls afterwards. Constructing a durable object again reopens its
      * store; a store that the application bound must be bound again by the application. Policies keep working. If a
      * store fails to close, the failure is logged and the other stores are still closed. The method is idempotent.

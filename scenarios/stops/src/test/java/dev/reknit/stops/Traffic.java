@@ -94,8 +94,12 @@ final class Traffic implements AutoCloseable {
     /** Runs a task while a call on a changed object is held open, which a close has to wait for. */
     void besideHeldCall(Runnable task) {
         CompletableFuture<Boolean> entered = new CompletableFuture<>();
+        CompletableFuture<Thread> stopping = new CompletableFuture<>();
         Runnable hold = () -> {
             entered.complete(true);
+            while (stopping.join().getState() == Thread.State.RUNNABLE) {
+                awaitSuccesses(CALLS_PER_STEP, 1);
+            }
             widenWindow();
         };
         CompletableFuture<Void> held = Application.start(() -> {
@@ -103,6 +107,7 @@ final class Traffic implements AutoCloseable {
             ledger.write(line -> Notebook.get("n").addAfter(hold, line), "n");
         });
         CompletableFuture.anyOf(entered, held).join();
+        stopping.complete(Thread.currentThread());
         task.run();
         held.join();
     }

@@ -195,6 +195,7 @@ final class DurableScenario implements CrashScenario {
         World world = new World(new LentFolder(folder));
         boolean done = false;
         try {
+            VerifyChecks.assertPassed(world);
             process.in(world);
             done = true;
         } finally {

@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Depot;
 import dev.reknit.runtime.durable.Purse;
 import dev.reknit.runtime.durable.Stock;
+import dev.reknit.runtime.durable.VerifyChecks;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.store.Folder;
@@ -176,6 +177,7 @@ final class AtomicScenario implements CrashScenario {
         boolean done = false;
         try {
             Stores.of(world.environment()).bind("purses", World.open(new SharedFolder(folder, "p")));
+            VerifyChecks.assertPassed(world);
             work.in(new Process(world));
             done = true;
         } finally {

@@ -7,6 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.LentFolder;
 import dev.reknit.runtime.durable.Notebook;
+import dev.reknit.runtime.durable.VerifyChecks;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.registry.Durables;
@@ -165,6 +166,7 @@ public final class CompactionScenario implements CrashScenario {
         World world = new World(World.open(new LentFolder(folder)), VirtualTime.manual());
         boolean done = false;
         try {
+            VerifyChecks.assertPassed(world);
             process.run();
             assertThat(world.events(CheckpointEvent.Damaged.class)).isEmpty();
             assertThat(world.events(RecoveryEvent.Diverged.class)).isEmpty();
