@@ -82,6 +82,16 @@ class ReleaseTestsTest {
     }
 
     @Test
+    void changedClassThatATestLoadsBySimpleName_selectsOnlyThatTest() throws IOException {
+        for (Path root : List.of(current, released)) {
+            write(root, TESTS + "CasesTest.java", "package p; class CasesTest { String s = \"RetryCases\"; }");
+        }
+        write(released, TESTS + "cases/RetryCases.java", "package p.cases; class RetryCases {}");
+
+        assertThat(select(false)).containsExactly("p.CasesTest");
+    }
+
+    @Test
     void changedResourceThatNoTestNames_selectsItsModule() throws IOException {
         write(current, "core/src/test/resources/settings.properties", "changed");
         assertThat(select(false)).containsExactly("p.ApiTest", "p.HiddenTest");

@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.Host;
 import dev.reknit.spring.internal.check.ConfiguredNames;
 import dev.reknit.spring.internal.check.EarlyPlans;
 import dev.reknit.spring.internal.check.ValueCheck;
@@ -81,6 +82,7 @@ public final class ReknitApplication
             lifecycle = new ContextLifecycle(context, testStores, this::activate);
         }
         takeOver(read(event -> {}));
+        Host.setSettingsWithdrawn(false);
     }
 
     /** Reads and checks the settings again, because beans may have added properties by now. */
@@ -232,6 +234,7 @@ public final class ReknitApplication
         if (before != null) {
             before.takeOver(before.settings);
         } else {
+            Host.setSettingsWithdrawn(true);
             Environment.instancesFrom(type -> null);
             Environment.system().configuration().supply(List.of(), null, RuntimeKeys::canonical, false);
             CloudGuards.reconfigure(Resilience4jCloud.DEFAULTS);

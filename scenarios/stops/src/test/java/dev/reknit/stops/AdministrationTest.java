@@ -1,6 +1,7 @@
 package dev.reknit.stops;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -81,22 +82,38 @@ class AdministrationTest {
     void closedSpringContexts_loseNoCall() {
         for (int i = 0; i < (SLOW ? 100 : 3); i++) {
             Path store = folder.resolve("store" + i);
-            // A system property outlasts the context, so that late calls reopen the same folder.
-            System.setProperty("reknit.store.default.folder", store.toString());
-            Reknit.configuration().reload();
-            try (ConfigurableApplicationContext context = startSpring()) {
+            try (ConfigurableApplicationContext context = startSpring(store)) {
                 Traffic stopped = stopBesideTraffic(context::close, i, store);
-                try (ConfigurableApplicationContext restarted = startSpring()) {
+                assertThatThrownBy(() -> Account.get("a0")).hasMessageContaining("closed with the application context");
+                try (ConfigurableApplicationContext restarted = startSpring(store)) {
                     stopped.assertStored();
                 }
-            } finally {
-                System.clearProperty("reknit.store.default.folder");
             }
         }
     }
 
-    private static ConfigurableApplicationContext startSpring() {
-        return SpringApplication.run(Service.class, "--spring.main.banner-mode=off");
+    @Test
+    void springContextsThatRestartBesideTraffic_loseNoCall() {
+        try (traffic) {
+            for (int i = 0; i < 2 * ROUNDS; i++) {
+                try (ConfigurableApplicationContext context = startSpring(folder)) {
+                    if (i == 0) {
+                        traffic.start(random, CALLS);
+                    }
+                    traffic.awaitProgress();
+                }
+            }
+        }
+        Reknit.shutdown();
+        Application.verify(folder);
+        try (ConfigurableApplicationContext restarted = startSpring(folder)) {
+            traffic.assertStored();
+        }
+    }
+
+    private static ConfigurableApplicationContext startSpring(Path store) {
+        return SpringApplication.run(
+                Service.class, "--spring.main.banner-mode=off", "--reknit.stores.default.folder=" + store);
     }
 
     private Traffic stopBesideTraffic(Runnable stop, int round, Path store) {

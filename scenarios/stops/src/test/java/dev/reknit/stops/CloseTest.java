@@ -15,6 +15,7 @@ import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that meet a close at a chosen step are stored, or throw. */
 @Tag("integration")
+@Timeout(120)
 class CloseTest {
     @TempDir
     Path folder;
@@ -135,6 +138,23 @@ class CloseTest {
 
         assertThat(application.events.of(StoreEvent.Opened.class)).hasSize(1);
         assertThat(Account.get("a").lines()).containsExactly("one");
+    }
+
+    @Test
+    void shutdownFromWorkThatTheCloseAwaits_returns() {
+        duringShutdown(() -> {}, Reknit::shutdown);
+        assertThat(Notebook.get("z").lines()).containsExactly("before", "held");
+        Reknit.shutdown();
+
+        List<CompletableFuture<Void>> first = new ArrayList<>();
+        application.environment.add(event -> {
+            if (event instanceof StoreEvent.Opened && first.isEmpty()) {
+                first.add(startShutdown());
+                Reknit.shutdown();
+            }
+        });
+        Ledger.returns(() -> Account.get("a"));
+        assertThat(first.get(0)).succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test

@@ -37,6 +37,8 @@ public final class Host {
     private static final Set<Runnable> LISTENERS = ConcurrentHashMap.newKeySet();
     private static volatile Object generation = new Object();
 
+    private static volatile boolean areSettingsWithdrawn;
+
     /** Whether this container is closing or closed. */
     private volatile boolean stopped;
 
@@ -49,6 +51,15 @@ public final class Host {
         Host host = new Host();
         OPEN.add(host);
         return host;
+    }
+
+    /** Notes whether the last container has withdrawn its settings, and no other has supplied any since. */
+    public static void setSettingsWithdrawn(boolean withdrawn) {
+        areSettingsWithdrawn = withdrawn;
+    }
+
+    public static boolean areSettingsWithdrawn() {
+        return areSettingsWithdrawn;
     }
 
     /** Reports that the current thread begins to close the container. */

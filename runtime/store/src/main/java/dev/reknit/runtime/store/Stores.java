@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
@@ -76,6 +77,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * configuration would yield different, empty stores.
      */
     private final Set<String> toBindAgain = new HashSet<>();
+
+    /** The names that had a configured type or folder when they were last opened within a container. */
+    private final Set<String> locatedInHost = new HashSet<>();
 
     /** Set by {@link #redirect}; null unless a test has replaced the configured stores. */
     private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
@@ -348,12 +352,29 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                     + "Reknit.shutdown(). Bind it again, or shut down after the last use of its objects.");
         }
         environment.configuration().checkReadable("store " + name, loader);
+        boolean wereWithdrawn = Host.areSettingsWithdrawn(); // A container may start while the settings are read.
         StoreSettings settings = settings(name, providers, loader);
+        checkLocated(settings, wereWithdrawn || Host.areSettingsWithdrawn());
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
         joinsByName.put(name, settings.flag(JOIN, false));
         return settings;
+    }
+
+    /** Keeps a thread that outlives its container from continuing in an empty store in the default folder. */
+    private void checkLocated(StoreSettings settings, boolean areWithdrawn) {
+        String name = settings.name();
+        if (!settings.text(TYPE, "").isEmpty() || !settings.text("folder", "").isEmpty()) {
+            if (Host.isAnyOpen()) {
+                locatedInHost.add(name);
+            }
+        } else if (!areWithdrawn) {
+            locatedInHost.remove(name);
+        } else if (locatedInHost.contains(name)) {
+            throw new IllegalStateException("Store " + name + " was closed with the application context that configured"
+                    + " it. End this thread's work before the context closes, or set reknit.store." + name + ".folder");
+        }
     }
 
     private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {

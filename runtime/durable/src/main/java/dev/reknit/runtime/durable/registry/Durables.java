@@ -23,6 +23,7 @@ import dev.reknit.runtime.durable.replica.ReplicaSet;
 import dev.reknit.runtime.durable.replica.StandIn;
 import dev.reknit.runtime.redundancy.StateTransfer;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.StoreClosings;
@@ -271,7 +272,9 @@ public final class Durables {
             stores = all;
             StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
             all.beforeClosing(homes::drain);
-            StoreClosings.of(environment).tasks().add(this::close);
+            StoreClosings closings = StoreClosings.of(environment);
+            closings.tasks().add(this::close);
+            closings.setAwaited(() -> Thread.holdsLock(homes) || Activation.isActive() || UndoLog.current() != null);
             all.atEnd(() -> homes.openStores().forEach(DurableStore::end));
         }
         return all;

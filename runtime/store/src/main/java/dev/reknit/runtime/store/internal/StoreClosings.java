@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -31,6 +32,7 @@ public final class StoreClosings {
 
     private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
     private volatile boolean areAllClosing;
+    private volatile BooleanSupplier isAwaited = () -> false;
 
     private record Closing(Thread thread, CompletableFuture<Boolean> ended) {}
 
@@ -47,6 +49,11 @@ public final class StoreClosings {
     /** Registers the task that lets the workflow steps of a store end, before its writer is closed. */
     public void addEngine(String name, Runnable closeEngine) {
         engines.put(name, closeEngine);
+    }
+
+    /** Sets the test of whether a close may wait for the current thread, which then must not wait for that close. */
+    public void setAwaited(BooleanSupplier test) {
+        isAwaited = test;
     }
 
     /** Returns the mutable list of the tasks that run once all stores are closing. */
@@ -86,7 +93,7 @@ public final class StoreClosings {
                 running.remove(subject);
                 own.ended.complete(true);
             }
-        } else if (other.thread != own.thread && !(own.thread instanceof IoThread)) {
+        } else if (other.thread != own.thread && !(own.thread instanceof IoThread) && !isAwaited.getAsBoolean()) {
             other.ended.join(); // Not on a store's own threads, as in a listener: the close waits for them.
         }
     }
