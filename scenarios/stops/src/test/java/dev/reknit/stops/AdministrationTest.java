@@ -252,8 +252,11 @@ class AdministrationTest {
         if (kinds.contains(Kind.WORKFLOW)) {
             var unused = Workflows.serve(traffic.teller); // The next stop ends the serving.
         }
+        traffic.allowStarts();
         traffic.awaitProgress();
         task.run();
+        traffic.allowStarts();
+        traffic.widenWindow();
         CompletableFuture<Void> beside = Application.start(() -> Ledger.returns(task));
         if (kinds.contains(Kind.NOTE) && random.nextBoolean()) {
             traffic.besideHeldCall(stop);

@@ -39,6 +39,9 @@ final class Traffic implements AutoCloseable {
     private final Queue<String> runs = new ConcurrentLinkedQueue<>();
     private final List<CompletableFuture<Void>> workers = new ArrayList<>();
     private final Semaphore successes = new Semaphore(0);
+    /** Limits the backlog, since starting a run is much faster than executing it. */
+    private final Semaphore starts = new Semaphore(0);
+
     private volatile boolean isStopped;
 
     void start(Random seeds, Set<Kind> kinds) {
@@ -68,7 +71,7 @@ final class Traffic implements AutoCloseable {
             case TRANSFER ->
                 ledger.write(line -> Teller.transfer(Account.get(key), Account.get(other), line), key, other);
             case REMOVE -> ledger.remove(removed, () -> Checkpoints.remove(Account.class, removed));
-            case WORKFLOW -> order("w" + key, "w" + other);
+            case WORKFLOW -> starts.tryAcquire() && order("w" + key, "w" + other);
         };
     }
 
@@ -80,6 +83,11 @@ final class Traffic implements AutoCloseable {
                 },
                 from,
                 to);
+    }
+
+    /** Lets the workers start some more workflows. */
+    void allowStarts() {
+        starts.release(WORKERS);
     }
 
     void release(Random random) {
