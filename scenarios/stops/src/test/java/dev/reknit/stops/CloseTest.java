@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -231,6 +232,19 @@ class CloseTest {
         assertThatThrownBy(() -> obtained.add("late")).hasMessageContaining("store default was closed");
         assertThat(obtained.lines()).containsExactly("one");
         assertThat(Notebook.get("a").lines()).containsExactly("one");
+    }
+
+    @Test
+    void loadThatOutlastsTheShutdown_throws() {
+        Function<String, Notebook> slowFactory = key -> {
+            Notebook constructed = new Notebook(key);
+            Application.start(Reknit::shutdown).join();
+            return constructed;
+        };
+
+        assertThatThrownBy(
+                        () -> Checkpoints.get(Notebook.class, "a", slowFactory).add("late"))
+                .hasMessageContaining("store default was closed");
     }
 
     @Test

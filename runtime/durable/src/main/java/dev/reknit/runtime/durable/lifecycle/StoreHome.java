@@ -59,6 +59,7 @@ public abstract class StoreHome implements ObjectHome {
         }
         ObjectContext context = durable.context();
         durable.origin().obtainedByKey();
+        context.store().checkOpen(identity); // A close may have taken the object for one of the application's own.
         try {
             if (context.state() == ObjectState.WAITING) {
                 // Blocks if another thread is already recovering the object.
