@@ -88,7 +88,8 @@ final class Help {
                             "runs",
                             "Lists and operates workflow runs",
                             "4711 list --state blocked",
-                            "4711 retry checkout order-17"),
+                            "4711 retry checkout order-17",
+                            "4711 complete checkout order-17 charge --string R-204"),
                     entry("cluster", "Shows or changes the members of its cluster", "4711", "4711 lead b")),
             group("Set up", entry("generate-completion", "Prints a completion script for bash and zsh", "")));
 

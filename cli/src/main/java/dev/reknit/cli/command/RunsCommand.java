@@ -12,7 +12,10 @@ import dev.reknit.cli.render.TraceSecrets;
 import dev.reknit.cli.text.Table;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Secrets;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Durations;
+import dev.reknit.runtime.event.Listener;
+import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import dev.reknit.workflow.RunState;
@@ -20,11 +23,14 @@ import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunReader.Detail;
 import dev.reknit.workflow.internal.RunReader.Entry;
+import dev.reknit.workflow.internal.RunReader.Pending;
 import dev.reknit.workflow.internal.RunReader.Query;
+import dev.reknit.workflow.internal.RunReader.Recorded;
 import dev.reknit.workflow.internal.RunReader.Report;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
 import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.WorkflowsMXBean;
 import dev.reknit.workflow.internal.WorkflowsMXBean.Changes;
 import java.io.IOException;
@@ -36,9 +42,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,7 +55,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code reknit runs PLACE [ACTION [NAME [KEY]]]}. */
+/** {@code reknit runs PLACE [ACTION [NAME [KEY [ITEM]]]]}. */
 @Command(
         name = "runs",
         mixinStandardHelpOptions = true,
@@ -69,7 +77,11 @@ public final class RunsCommand implements Callable<Integer> {
         ABANDON,
         DELETE,
         PAUSE,
-        RESUME
+        RESUME,
+        MESSAGES,
+        SEND,
+        DISCARD,
+        COMPLETE
     }
 
     @Spec
@@ -90,6 +102,22 @@ public final class RunsCommand implements Callable<Integer> {
 
     @Parameters(index = "3", arity = "0..1", paramLabel = "KEY", description = "The key of the run.")
     private @Nullable String key;
+
+    @Parameters(
+            index = "4",
+            arity = "0..1",
+            paramLabel = "ITEM",
+            description = "The name of the message to SEND, the id of that to DISCARD, or the step to COMPLETE.")
+    private String item = "";
+
+    @ArgGroup(heading = "%nThe value for SEND or COMPLETE:%n")
+    private @Nullable ValueArguments value;
+
+    @Option(names = "--id", paramLabel = "ID", description = "Lets SEND ignore a second message with this id.")
+    private @Nullable String id;
+
+    @Option(names = "--values", description = "Lets SHOW and MESSAGES print arguments, results and payloads.")
+    private boolean withValues;
 
     @Option(
             names = "--state",
@@ -117,7 +145,8 @@ public final class RunsCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Lets RETRY continue a run whose handler has called steps, which may have compensated it.")
+            description = "Lets RETRY or COMPLETE continue a run whose handler has called steps, which may have"
+                    + " compensated it.")
     private boolean force;
 
     @Option(names = "--store", paramLabel = "NAME", description = "The store, if the process has runs in several.")
@@ -140,18 +169,41 @@ public final class RunsCommand implements Callable<Integer> {
         }
         try (RunStore shared = store.place().sharedRuns(store.keys())) {
             if (shared != null) {
-                return operate(new Operations(shared));
+                return operateLocally(shared);
             }
         }
         try (StoreView view = store.view()) {
-            if (action != Action.LIST && action != Action.SHOW) {
+            if (action != Action.LIST && action != Action.SHOW && action != Action.MESSAGES) {
                 throw new CannotException("Only the application can change the runs in " + store.place()
                         + ". Pass its process id instead.");
             }
             return Math.max(
-                    print(new SavedRuns(view, Holdings.of(view), store.place())),
+                    print(SavedRuns.withValues(
+                            view,
+                            Holdings.of(view),
+                            store.place(),
+                            (workflow, run) -> withValues && isSelected(workflow, run))),
                     store.reportDamage(view, spec.commandLine().getErr()));
         }
+    }
+
+    /** No application sees the events of such a change, and the log of a command is off, so this prints them. */
+    private int operateLocally(RunStore shared) {
+        Listener printer = event -> {
+            if (!item.isEmpty() && event instanceof Notice notice && notice.condition() instanceof WorkflowCode) {
+                spec.commandLine().getErr().println(Texts.plain(notice.text()));
+            }
+        };
+        Environment.current().add(printer);
+        try {
+            return operate(new Operations(shared));
+        } finally {
+            Environment.current().remove(printer);
+        }
+    }
+
+    private boolean isSelected(String workflow, String run) {
+        return (name == null || name.equals(workflow)) && (key == null ? run.contains(keyPart) : key.equals(run));
     }
 
     private void checkArguments(boolean isProcess) {
@@ -160,6 +212,13 @@ public final class RunsCommand implements Callable<Integer> {
             case PAUSE, RESUME ->
                 require(name == null, word(action) + " applies to the whole store, and takes no NAME");
             case SHOW -> require(key != null, "show needs the NAME and KEY of a run");
+            case MESSAGES -> require(state == null && since == null, "messages takes neither --state nor --since");
+            case SEND ->
+                require(
+                        !item.isEmpty() && value != null && !value.isNull,
+                        "send needs a NAME, a KEY, the name of the message, and a value such as --boolean true");
+            case DISCARD -> require(!item.isEmpty(), "discard needs a NAME, a KEY and an id that messages lists");
+            case COMPLETE -> require(!item.isEmpty(), "complete needs a NAME, a KEY and the name of the step");
             default ->
                 require(
                         key != null || state != null,
@@ -169,7 +228,16 @@ public final class RunsCommand implements Callable<Integer> {
                 (state == null && since == null && keyPart.isEmpty())
                         || (key == null && action != Action.PAUSE && action != Action.RESUME),
                 "--state, --since and --key-contains select many runs, so they cannot be combined with a KEY, pause or resume");
-        require(!force || action == Action.RETRY, "--force applies only to retry");
+        boolean takesValue = action == Action.SEND || action == Action.COMPLETE;
+        require(item.isEmpty() || takesValue || action == Action.DISCARD, word(action) + " takes nothing after KEY");
+        require(value == null || takesValue, "A value applies only to send and complete");
+        require(id == null || action == Action.SEND, "--id applies only to send");
+        require(
+                !withValues || action == Action.SHOW || action == Action.MESSAGES,
+                "--values applies only to show and messages");
+        require(
+                !force || action == Action.RETRY || action == Action.COMPLETE,
+                "--force applies only to retry and complete");
         require(!force || key != null, "--force confirms the retry of one run, so it needs a NAME and KEY");
         require(withoutPatch == null || action == Action.LIST, "--without-patch applies only to list");
         require(name == null || !name.isEmpty(), "NAME is empty; omit it to select all workflows");
@@ -221,16 +289,19 @@ public final class RunsCommand implements Callable<Integer> {
                 return changeAll(runs);
             }
             switch (action) {
-                case LIST, SHOW -> {
+                case LIST, SHOW, MESSAGES -> {
                     return print(runs);
                 }
                 case RETRY -> retry(runs, workflow, run);
                 case CANCEL -> runs.cancel(workflow, run);
                 case ABANDON -> runs.abandon(workflow, run);
                 case DELETE -> runs.delete(workflow, run);
+                case SEND -> send(runs, workflow, run);
+                case DISCARD -> runs.discard(workflow, run, item);
+                case COMPLETE -> runs.complete(workflow, run, item, value == null ? null : value.encode(), force);
                 case PAUSE, RESUME -> runs.setPaused(action == Action.PAUSE);
             }
-        } catch (IllegalStateException refused) {
+        } catch (IllegalStateException | IllegalArgumentException refused) {
             throw new CannotException(Texts.plain(String.valueOf(refused.getMessage())));
         }
         String subject = key == null ? "all workflows" : RunTexts.label(workflow, run);
@@ -253,6 +324,18 @@ public final class RunsCommand implements Callable<Integer> {
                     .getErr()
                     .println("This retry only replays the run, because " + Texts.plain(obstacle)
                             + ". The run stops again unless its body now catches the child's exception.");
+        }
+    }
+
+    private void send(WorkflowsMXBean runs, String workflow, String run) {
+        byte[] payload = Objects.requireNonNull(value).encode();
+        if (!runs.send(
+                workflow,
+                run,
+                item,
+                payload,
+                id != null ? id : UUID.randomUUID().toString())) {
+            spec.commandLine().getErr().println("The run already has a message with this id, and gets no second one.");
         }
     }
 
@@ -282,6 +365,15 @@ public final class RunsCommand implements Callable<Integer> {
 
     private int print(RunReader runs) {
         PrintWriter out = spec.commandLine().getOut();
+        if (action == Action.MESSAGES) {
+            List<RunStore.Address> keys = name != null && key != null
+                    ? List.of(new RunStore.Address(name, key))
+                    : runs.recipients().stream()
+                            .filter(each -> isSelected(each.name(), each.key()))
+                            .toList();
+            RunValues.printMessages(runs, keys, withValues, json, out);
+            return 0;
+        }
         boolean blocked =
                 name == null || key == null ? list(runs, out) : show(runs, RunTexts.report(runs, name, key), out);
         if (runs.isPaused()) {
@@ -361,6 +453,8 @@ public final class RunsCommand implements Callable<Integer> {
         List<RunReader.Unread> unread = runs.unread(run.name(), run.key());
         List<Summary> children = RunTexts.awaitedChildren(runs, stored);
         String published = Operations.published(report);
+        List<Recorded> values = withValues ? runs.values(run.name(), run.key()) : List.of();
+        List<Pending> pending = withValues ? runs.pending(run.name(), run.key(), true) : List.of();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("run", fields(report.summary()));
@@ -368,6 +462,15 @@ public final class RunsCommand implements Callable<Integer> {
                     "records",
                     report.records().stream().map(RunsCommand::fields).toList());
             all.put("unread", unread);
+            if (withValues) {
+                RunStore.Address to = new RunStore.Address(run.name(), run.key());
+                all.put(
+                        "unread",
+                        pending.stream()
+                                .map(each -> RunValues.fields(to, each, true))
+                                .toList());
+                all.put("values", values.stream().map(RunValues::fields).toList());
+            }
             if (published != null) {
                 all.put("published", published);
             }
@@ -383,6 +486,9 @@ public final class RunsCommand implements Callable<Integer> {
             }
             printRecords(report.records(), out);
             printUnread(unread, out);
+            if (withValues) {
+                RunValues.printAll(values, pending, out);
+            }
         }
         return run.state() == RunState.BLOCKED;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Presents a state one level at a time, with its secrets masked. */
-final class ConsoleTree {
+public final class ConsoleTree {
     private static final int PAGE = 100;
     private static final StateNode HIDDEN = new StateNode.Value("", Secrets.MASK);
 
@@ -47,7 +47,7 @@ final class ConsoleTree {
     }
 
     /** Returns a part of a state in which no secret can be reached. */
-    static State masked(State state, StateNode root) {
+    public static State masked(State state, StateNode root) {
         return new State(number -> mask(state.resolved(new StateNode.Reference(number))), mask(state.resolved(root)));
     }
 

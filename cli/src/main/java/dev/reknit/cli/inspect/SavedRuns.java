@@ -15,6 +15,8 @@ import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.operator.RecordedValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -30,6 +32,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,7 +47,12 @@ public final class SavedRuns implements RunReader {
 
     private final NavigableMap<Id, Report> runs =
             new TreeMap<>(Comparator.comparing(Id::name).thenComparing(Id::key));
-    private final Map<Id, List<Unread>> unread = new HashMap<>();
+    private final Map<Id, List<RunStore.Message>> unread = new HashMap<>();
+    private final Map<Id, List<Recorded>> values = new HashMap<>();
+
+    /** Selects the names and keys whose values are retained. */
+    private final BiPredicate<String, String> keepsValues;
+
     private final String holder;
     private final RunStore.@Nullable Sink sink;
     private boolean paused;
@@ -52,15 +60,27 @@ public final class SavedRuns implements RunReader {
     private record Id(String name, String key) {}
 
     public SavedRuns(Store store, Holdings holdings, StorePlace place) {
-        this(store, holdings, place, null);
+        this(store, holdings, place, null, (name, key) -> false);
+    }
+
+    /** Reads the runs, and also the {@link #values} of some names and keys. */
+    public static SavedRuns withValues(
+            Store store, Holdings holdings, StorePlace place, BiPredicate<String, String> of) {
+        return new SavedRuns(store, holdings, place, null, of);
     }
 
     /** Passes all runs and messages of a store, with their payloads, to a sink, and finishes the sink. */
     public static void copy(Store store, Holdings holdings, StorePlace place, RunStore.Sink to) {
-        to.finish(new SavedRuns(store, holdings, place, to).isPaused());
+        to.finish(new SavedRuns(store, holdings, place, to, (name, key) -> false).isPaused());
     }
 
-    private SavedRuns(Store store, Holdings holdings, StorePlace place, RunStore.@Nullable Sink sink) {
+    private SavedRuns(
+            Store store,
+            Holdings holdings,
+            StorePlace place,
+            RunStore.@Nullable Sink sink,
+            BiPredicate<String, String> keepsValues) {
+        this.keepsValues = keepsValues;
         this.sink = sink;
         holder = holder(place.pathIfAny());
         List<Identity> shards = holdings.from(new Identity(SHARDS, null))
@@ -121,7 +141,7 @@ public final class SavedRuns implements RunReader {
         Map<StateNode, StateNode> histories = shard.map("records");
         Map<StateNode, StateNode> owners = shard.map("owners");
         Map<Id, List<RunStore.Message>> messages = messages(shard);
-        messages.forEach((id, sent) -> unread.put(id, Operations.unread(sent, List.of())));
+        messages.forEach((id, sent) -> unread.put(id, UnreadMessages.among(sent, List.of())));
         if (sink != null) {
             messages.values().forEach(each -> each.forEach(sink::add));
         }
@@ -140,18 +160,23 @@ public final class SavedRuns implements RunReader {
             String owner = owners.containsKey(row.get("id")) ? holder : "";
             Id id = new Id(run.name(), run.key());
             runs.put(id, Operations.describe(new RunStore.Row(run, last, owner, null), records));
-            unread.computeIfPresent(id, (any, all) -> Operations.unread(messages.getOrDefault(id, List.of()), records));
+            unread.computeIfPresent(id, (any, all) -> UnreadMessages.among(all, records));
+            if (keepsValues.test(id.name, id.key)) {
+                values.put(id, RecordedValues.in(records));
+            }
         }
     }
 
     /** Returns the messages of a shard. */
-    private static Map<Id, List<RunStore.Message>> messages(Fields shard) {
+    private Map<Id, List<RunStore.Message>> messages(Fields shard) {
         Map<Id, List<RunStore.Message>> messages = new HashMap<>();
         for (StateNode ofKey : shard.has("letters") ? shard.map("letters").values() : List.<StateNode>of()) {
             for (StateNode each :
                     ((StateNode.Entries) shard.state.resolved(ofKey)).entries().values()) {
                 Fields row = new Fields(shard.state, each);
                 Id id = new Id(row.text("name"), row.text("key"));
+                boolean needsPayload =
+                        sink != null || keepsValues.test(id.name.replace(RunStore.Message.QUEUED, ""), id.key);
                 messages.computeIfAbsent(id, any -> new ArrayList<>())
                         .add(new RunStore.Message(
                                 UUID.fromString(row.text("id")),
@@ -160,7 +185,9 @@ public final class SavedRuns implements RunReader {
                                 row.text("topic"),
                                 row.number("sent"),
                                 row.number("expires"),
-                                row.text("payload").getBytes(StandardCharsets.ISO_8859_1)));
+                                needsPayload
+                                        ? row.text("payload").getBytes(StandardCharsets.ISO_8859_1)
+                                        : new byte[0]));
             }
         }
         return messages;
@@ -231,9 +258,28 @@ public final class SavedRuns implements RunReader {
 
     @Override
     public List<Unread> unread(String name, String key) {
-        List<Unread> all = new ArrayList<>(unread.getOrDefault(new Id(name, key), List.of()));
-        all.addAll(unread.getOrDefault(new Id(name + RunStore.Message.QUEUED, key), List.of()));
-        return all;
+        return Operations.unread(unreadMessages(name, key).toList(), List.of());
+    }
+
+    private Stream<RunStore.Message> unreadMessages(String name, String key) {
+        return Stream.of(name, name + RunStore.Message.QUEUED)
+                .flatMap(each -> unread.getOrDefault(new Id(each, key), List.of()).stream());
+    }
+
+    @Override
+    public List<RunStore.Address> recipients() {
+        return RecordedValues.recipients(
+                unread.keySet().stream().map(each -> new RunStore.Address(each.name, each.key)));
+    }
+
+    @Override
+    public List<Pending> pending(String name, String key, boolean withPayloads) {
+        return RecordedValues.of(unreadMessages(name, key));
+    }
+
+    @Override
+    public List<Recorded> values(String name, String key) {
+        return values.getOrDefault(new Id(name, key), List.of());
     }
 
     @Override

@@ -71,6 +71,32 @@ public interface WorkflowRun {
     }
 
     /**
+     * Records a result for the step or undo method that blocks the run, because its work was done by other means. The
+     * run continues without executing it, and a later compensation gets that result. Also applies to a step whose run
+     * has freed its thread until the next attempt.
+     *
+     * <p>The run checks the result again before it uses it, including the elements of collections. If it rejects the
+     * result, it is blocked again, and a further call corrects the result.
+     *
+     * @param step the name of the step or undo method
+     * @param result null for a {@code void} step and for an undo method
+     * @throws IllegalStateException unless the run is stuck at that step; and if it needs {@link #forceComplete}
+     * @throws IllegalArgumentException if the result cannot be saved, or is not of the class that the step returned when
+     *     it blocked the run; nothing is changed
+     */
+    default void complete(String step, @Nullable Object result) {
+        throw new UnsupportedOperationException("complete");
+    }
+
+    /**
+     * Like {@link #complete}, with the confirmation of {@link #forceRetry}. Leaves the check of the result to the run,
+     * so it also serves a step whose return type has changed.
+     */
+    default void forceComplete(String step, @Nullable Object result) {
+        throw new UnsupportedOperationException("forceComplete");
+    }
+
+    /**
      * Ends the run without compensation. Its key stays in use.
      *
      * @throws IllegalStateException if it has ended

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +99,8 @@ final class PostgresInbox implements RunStore.Inbox {
         // Only the message of a cancelled child is empty. An operator who abandons that child may have no keys.
         StepRows.Sealed payload = message.payload().length == 0
                 ? new StepRows.Sealed("", message.payload())
-                : payloads.seal(message.name(), message.id(), StepRows.MESSAGE, message.payload());
+                : runs.sealingFor(message.name(), message.key())
+                        .seal(message.name(), message.id(), StepRows.MESSAGE, message.payload());
         return transactions.isActive()
                 ? transactions.join(false, connection -> insert(connection, message, payload, false))
                 : runs.call("send a message", (connection, again) -> insert(connection, message, payload, again));
@@ -358,5 +360,55 @@ final class PostgresInbox implements RunStore.Inbox {
     @Override
     public List<Address> takeArrivals() {
         return arrivals.stream().filter(arrivals::remove).toList();
+    }
+
+    // ---- For operators
+
+    @Override
+    public List<Address> addresses() {
+        String sql = "select distinct name, key from reknit_message where store = ? and topic <> ?";
+        Sql.RowMapper<Address> address = row -> new Address(row.getString(1), row.getString(2));
+        return exists()
+                ? runs.call(
+                        "list messages",
+                        (connection, again) -> Sql.list(connection, sql, address, store, Message.INTERNAL))
+                : List.of();
+    }
+
+    @Override
+    public @Nullable Message read(Message listed) {
+        return first(
+                listed.name(), listed.key(), "store = ? and id = ? and name = ?", store, listed.id(), listed.name());
+    }
+
+    @Override
+    public boolean discard(Address to, Message listed, @Nullable StoredRun holder) {
+        String sql = "delete from reknit_message where store = ? and id = ? and name = ?";
+        AtomicBoolean deleted = new AtomicBoolean();
+        Database.Work<Boolean> delete = (connection, again) -> {
+            // An earlier attempt may have committed, although its answer was lost.
+            String count = "select count(*) from reknit_message where store = ? and id = ?";
+            if (deleted.get() && Sql.number(connection, count, store, listed.id()) == 0) {
+                return true;
+            }
+            return lockKey(connection, to, holder)
+                    && Sql.update(connection, sql, store, listed.id(), listed.name()) > 0;
+        };
+        runs.together(() -> deleted.set(runs.call("discard a message", delete)));
+        return deleted.get();
+    }
+
+    /** Prevents starts and claims until the commit, and returns whether the key still has the given run, or none. */
+    private boolean lockKey(Connection connection, Address to, @Nullable StoredRun holder) throws SQLException {
+        if (holder != null) {
+            String sql = "select " + PostgresRunStore.COLUMNS + " from reknit_run where id = ? for update";
+            return StoredRun.isUnchanged(holder, Sql.first(connection, sql, PostgresRunStore::run, holder.id()));
+        }
+        // Another insertion of the key waits for this transaction, even after it has deleted its row again.
+        UUID id = UUID.randomUUID();
+        String sql = "insert into reknit_run values (?, ?, ?, ?, 0, 'DONE', 0, 0, 0, 0, 0, false, '', '', 0)"
+                + " on conflict do nothing";
+        Sql.update(connection, sql, store, to.name(), to.key(), id);
+        return Sql.update(connection, "delete from reknit_run where id = ?", id) > 0;
     }
 }

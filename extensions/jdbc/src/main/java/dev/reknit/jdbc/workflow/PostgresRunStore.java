@@ -84,6 +84,7 @@ public final class PostgresRunStore implements RunStore {
     private final RunTransactions transactions;
     private final PostgresInbox inbox;
     private final PostgresRunIndex index;
+    private final Outages outages = new Outages();
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
     private final Map<String, String> marks = new ConcurrentHashMap<>();
@@ -112,7 +113,7 @@ public final class PostgresRunStore implements RunStore {
         this.store = store;
         this.lease = lease;
         this.steps = new StepRows(keys);
-        this.transactions = new RunTransactions(database, store);
+        this.transactions = new RunTransactions(database, store, outages);
         this.inbox = new PostgresInbox(this, database, store, steps, transactions);
         this.index = new PostgresRunIndex(this, database, store, steps, lease);
     }
@@ -539,6 +540,34 @@ public final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public void append(StoredRun run, StoredRecord record) {
+        String sql = "with r as (select id from reknit_run where id = ?) " + StepRows.INSERT;
+        Object[] parameters = sealingFor(run.name(), run.key()).parameters(run, record, run.id());
+        call("record a step", (connection, again) -> Sql.update(connection, sql, parameters));
+    }
+
+    /**
+     * Returns the encryption of new payloads for a run. The command line has no lease, and its current key may be one
+     * that the application lacks. So it encrypts like the run's latest record.
+     */
+    StepRows sealingFor(String name, String key) {
+        if (lease != null) {
+            return steps;
+        }
+        String sql = "select key_id from reknit_step where run = (select id from reknit_run"
+                + " where store = ? and name = ? and key = ?) order by number desc limit 1";
+        List<String> latest = call(
+                "read a history",
+                (connection, again) -> Sql.list(connection, sql, row -> row.getString(1), store, name, key));
+        return new StepRows(steps.keys(), first(latest));
+    }
+
+    @Override
+    public boolean isOutage(Throwable failure) {
+        return outages.haveCaused(failure);
+    }
+
+    @Override
     public boolean delete(StoredRun run) {
         String sql = deletion("id = ? for update", inbox.exists()) + COUNT;
         return call("delete a run", (connection, again) -> Sql.number(connection, sql, store, run.id()) > 0);
@@ -615,7 +644,8 @@ public final class PostgresRunStore implements RunStore {
     }
 
     private StoreException failed(String action, Exception cause) {
-        return new StoreException("Cannot " + action + " in " + database + ": " + cause.getMessage() + ".", cause);
+        return outages.note(
+                new StoreException("Cannot " + action + " in " + database + ": " + cause.getMessage() + ".", cause));
     }
 
     private static <T> @Nullable T first(List<T> rows) {

@@ -12,6 +12,7 @@ import dev.reknit.jdbc.transaction.WatchedStatement;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.workflow.internal.RunStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -26,9 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class RunTransactions {
     private final Database database;
     private final UUID store;
+    private final RunStore.Outages outages;
     private final Map<TransactionSource, Boolean> reachesStore = new ConcurrentHashMap<>();
 
-    RunTransactions(Database database, UUID store) {
+    RunTransactions(Database database, UUID store, RunStore.Outages outages) {
+        this.outages = outages;
         this.database = database;
         this.store = store;
     }
@@ -73,7 +76,11 @@ final class RunTransactions {
     }
 
     private StoreException failed(SQLException cause) {
-        return new StoreException("Cannot write a run in " + database + ": " + SqlAdvice.on(cause) + ".", cause);
+        StoreException failure =
+                new StoreException("Cannot write a run in " + database + ": " + SqlAdvice.on(cause) + ".", cause);
+        // The application may have made its transaction unusable, for example read-only, and would do so again.
+        boolean isOfTransaction = String.valueOf(cause.getSQLState()).startsWith("25");
+        return SqlAdvice.isPassing(cause) && !isOfTransaction ? outages.note(failure) : failure;
     }
 
     private <T> T withoutUnit(Sql.Work<T> work) throws SQLException {

@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of {@code reknit_step}. With keys, payloads are encrypted by AES-GCM. Each has its own key, derived by
  * HMAC-SHA256 from its run and index, so a payload that is moved to another row fails authentication.
+ *
+ * @param fixedKeyId the key for new payloads, or empty for no encryption; null for the current key
  */
-record StepRows(@Nullable KeyProvider keys) {
+record StepRows(@Nullable KeyProvider keys, @Nullable String fixedKeyId) {
     /** Appends a record to the run that the query {@code r} returns, if any. */
     static final String INSERT = "insert into reknit_step select id, ?, ?, ?, ?, ?, ?, ?, ?, ? from r";
 
@@ -45,6 +47,10 @@ record StepRows(@Nullable KeyProvider keys) {
     /** The columns that {@link #record} reads, of the alias {@code s}. */
     static final String COLUMNS =
             "s.number, s.position, s.kind, s.name, s.written, s.attempt, s.error, s.key_id, s.payload";
+
+    StepRows(@Nullable KeyProvider keys) {
+        this(keys, null);
+    }
 
     /** A payload as it is stored. */
     record Sealed(String keyId, byte[] bytes) {}
@@ -96,10 +102,10 @@ record StepRows(@Nullable KeyProvider keys) {
     }
 
     Sealed seal(String workflow, UUID run, int index, byte[] payload) {
-        if (keys == null) {
+        if (keys == null || "".equals(fixedKeyId)) {
             return new Sealed("", payload);
         }
-        String keyId = keys.currentId();
+        String keyId = fixedKeyId != null ? fixedKeyId : keys.currentId();
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         byte[] encrypted = crypt(Cipher.ENCRYPT_MODE, workflow, run, index, keyId, nonce, payload);

@@ -27,6 +27,7 @@ import dev.reknit.workflow.internal.execution.StepCall;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.testing.EngineUnderTest;
 import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Misuses;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -54,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Engines {
-    private static final int MAX_NAME_LENGTH = 200;
-
     /** Takes the call that the lambda of {@link #start} or {@link #sendOrStart} makes. */
     private static final ThreadLocal<@Nullable BiConsumer<Served, @Nullable Object[]>> STARTER = new ThreadLocal<>();
 
@@ -278,13 +277,13 @@ public final class Engines {
     public static <T> Optional<T> receive(String name, Class<T> type, Duration timeout) {
         return requireBody("receive")
                 .waits
-                .receive(checkedMessageName(name), Objects.requireNonNull(type, "type"), timeout);
+                .receive(Misuses.checkedMessageName(name), Objects.requireNonNull(type, "type"), timeout);
     }
 
     /** Implements {@link Workflows#patched(String, boolean)}. */
     public static boolean patched(String name, boolean enabled) {
-        if (isInvalidName(name)) {
-            throw new Misuse.Argument("The name of a patch must have 1 to " + MAX_NAME_LENGTH
+        if (Misuses.isInvalidName(name)) {
+            throw new Misuse.Argument("The name of a patch must have 1 to " + Misuses.MAX_NAME_LENGTH
                     + " characters, and no control characters or unpaired surrogates. Use a constant");
         }
         return requireBody("patched").patches.isPatched(name, enabled);
@@ -333,7 +332,8 @@ public final class Engines {
     public static Delivery send(String workflow, Object key, String name, Object payload, String id) {
         checkMessage("send", payload, id);
         checkCanCommit("The message for " + workflow);
-        return newestVersion(workflow).send(Operation.keyText(workflow, key), checkedMessageName(name), payload, id);
+        return newestVersion(workflow)
+                .send(Operation.keyText(workflow, key), Misuses.checkedMessageName(name), payload, id);
     }
 
     /** Implements {@link Workflows#sendOrStart}. */
@@ -344,7 +344,7 @@ public final class Engines {
                 throw new Misuse.Argument("Workflows.sendOrStart cannot address " + served.operation.name()
                         + ", which has no key. Annotate one of its parameters with @Key");
             }
-            return served.sendOrStart(arguments, checkedMessageName(name), payload, id);
+            return served.sendOrStart(arguments, Misuses.checkedMessageName(name), payload, id);
         });
     }
 
@@ -355,24 +355,6 @@ public final class Engines {
         }
         Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
         Objects.requireNonNull(id, "The id of the message is null. Omit it to send without deduplication");
-    }
-
-    private static String checkedMessageName(String name) {
-        if (isInvalidName(name)) {
-            throw new Misuse.Argument("The name of a message must have 1 to " + MAX_NAME_LENGTH
-                    + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
-        }
-        return name;
-    }
-
-    private static boolean isInvalidName(String name) {
-        return name.isEmpty()
-                || name.length() > MAX_NAME_LENGTH
-                || name.codePoints().anyMatch(Engines::isUnstorable);
-    }
-
-    private static boolean isUnstorable(int codePoint) {
-        return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
     }
 
     /** Implements {@link Workflows#isCancelled}. */

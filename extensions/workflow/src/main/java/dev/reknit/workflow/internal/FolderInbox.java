@@ -55,7 +55,7 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
     private boolean isStored(Message message, RunShard shard, boolean inTransaction) {
         return inTransaction
                 ? store.read(shard, locked -> locked.hasLetter(message))
-                : FolderRunStore.readHere(shard, locked -> locked.hasLetter(message));
+                : store.readHere(shard, locked -> locked.hasLetter(message));
     }
 
     /** Adds a message that {@link Staging} has buffered, and wakes its run if that waits for it. */
@@ -206,5 +206,44 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
     @Override
     public List<Address> takeArrivals() {
         return arrivals.stream().filter(arrivals::remove).toList();
+    }
+
+    // ---- For operators
+
+    @Override
+    public List<Address> addresses() {
+        List<Letter> all = new ArrayList<>();
+        for (RunShard each : store.shards) {
+            store.read(each, shard -> {
+                shard.forEachLetter(all::add);
+                return true;
+            });
+        }
+        return all.stream()
+                .filter(each -> !each.topic().equals(Message.INTERNAL))
+                .map(each -> new Address(each.name(), each.key()))
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public @Nullable Message read(Message listed) {
+        String id = FolderRunStore.mapKey(listed.name(), listed.key());
+        return store.read(store.shard(listed.key()), shard -> Optional.ofNullable(shard.letter(id, listed.id())))
+                .map(Letter::toMessage)
+                .orElse(null);
+    }
+
+    @Override
+    public boolean discard(Address to, Message listed, @Nullable StoredRun holder) {
+        String id = FolderRunStore.mapKey(listed.name(), listed.key());
+        return store.change(store.shard(to.key()), shard -> {
+            if (shard.letter(id, listed.id()) == null
+                    || !StoredRun.isUnchanged(holder, shard.get(FolderRunStore.mapKey(to.name(), to.key())))) {
+                return false;
+            }
+            shard.removeLetter(id, listed.id());
+            return true;
+        });
     }
 }

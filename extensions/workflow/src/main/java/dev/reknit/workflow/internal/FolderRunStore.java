@@ -86,7 +86,8 @@ public final class FolderRunStore implements RunStore {
     final Environment environment = Environment.current();
     private final FolderInbox inbox = new FolderInbox(this, ConcurrentHashMap.newKeySet());
     private final FolderIndex index = new FolderIndex(this);
-    final Staging staging = new Staging(this::insert, inbox::insert);
+    private final Outages outages = new Outages();
+    final Staging staging = new Staging(this::insert, inbox::insert, outages);
     final List<RunShard> shards = new ArrayList<>();
 
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
@@ -168,17 +169,25 @@ public final class FolderRunStore implements RunStore {
     <T> T change(RunShard shard, Function<RunShard, T> work) {
         staging.insertUpTo(shard.number);
         AtomicReference<T> result = new AtomicReference<>();
-        shard.change(() -> {
-            T value = work.apply(shard);
-            withoutUndoLog(() -> result.set(value));
-        });
+        try {
+            shard.change(() -> {
+                T value = work.apply(shard);
+                withoutUndoLog(() -> result.set(value));
+            });
+        } catch (RuntimeException failure) {
+            throw outages.note(failure);
+        }
         return Objects.requireNonNull(result.get());
     }
 
     /** Reads a shard on this thread. A transaction keeps the shard locked until its commit. */
-    static <T> T readHere(RunShard shard, Function<RunShard, T> work) {
+    <T> T readHere(RunShard shard, Function<RunShard, T> work) {
         AtomicReference<T> result = new AtomicReference<>();
-        shard.read(() -> withoutUndoLog(() -> result.set(work.apply(shard))));
+        try {
+            shard.read(() -> withoutUndoLog(() -> result.set(work.apply(shard))));
+        } catch (RuntimeException failure) {
+            throw outages.note(failure);
+        }
         return Objects.requireNonNull(result.get());
     }
 
@@ -428,7 +437,7 @@ public final class FolderRunStore implements RunStore {
         try {
             new StepUnit().run(Executors.callable(writes));
         } catch (Exception failure) {
-            throw CallingThread.<RuntimeException>rethrow(failure);
+            throw CallingThread.<RuntimeException>rethrow(outages.note(failure));
         }
     }
 
@@ -628,6 +637,19 @@ public final class FolderRunStore implements RunStore {
             }
             return true;
         });
+    }
+
+    @Override
+    public void append(StoredRun run, StoredRecord record) {
+        change(shard(run.key()), shard -> {
+            shard.append(run.id(), RunShard.Entry.of(record));
+            return true;
+        });
+    }
+
+    @Override
+    public boolean isOutage(Throwable failure) {
+        return outages.haveCaused(failure);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.reknit.workflow.internal;
 
+import static dev.reknit.workflow.internal.operator.RunViews.refusal;
+
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.RunState;
@@ -10,10 +12,13 @@ import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.operator.MessageRepairs;
+import dev.reknit.workflow.internal.operator.RecordedValues;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.operator.StepCompletion;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.values.Values;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +114,43 @@ public final class Operations implements WorkflowsMXBean {
         return store.counts();
     }
 
+    @Override
+    public List<RunStore.Address> recipients() {
+        return RecordedValues.recipients(store.inbox().addresses().stream());
+    }
+
+    @Override
+    public List<Pending> pending(String name, String key, boolean withPayloads) {
+        return new MessageRepairs(store).pending(name, key, withPayloads);
+    }
+
+    @Override
+    public List<Recorded> values(String name, String key) {
+        return RecordedValues.in(store.history(requireRun(name, key)));
+    }
+
+    // ---- Messages and steps
+
+    @Override
+    public boolean send(String name, String key, String message, byte[] value, String id) {
+        return new MessageRepairs(store).send(requireRun(name, key), message, value, id);
+    }
+
+    @Override
+    public void discard(String name, String key, String id) {
+        new MessageRepairs(store).discard(name, key, id);
+    }
+
+    @Override
+    public void complete(String name, String key, String step, byte @Nullable [] result, boolean force) {
+        StepCompletion completion = new StepCompletion(store, requireRun(name, key), step, force);
+        if (result == null) {
+            completion.withoutResult();
+        } else {
+            completion.with(Values.PLAIN.decode(result, 0), Values.PLAIN);
+        }
+    }
+
     // ---- Actions on many runs
 
     @Override
@@ -191,7 +233,7 @@ public final class Operations implements WorkflowsMXBean {
         if (run.state() != RunState.BLOCKED) {
             return "";
         }
-        List<String> later = stepsAfterBlockingStep(store.index().records(run));
+        List<String> later = RetryRules.stepsAfterBlockingStep(store.index().records(run));
         return later.isEmpty()
                 ? ""
                 : "After the failed step, its body has called " + String.join(", ", later)
@@ -201,14 +243,14 @@ public final class Operations implements WorkflowsMXBean {
     /** Returns whether only {@link #forceRetry} resumes a run. */
     public static boolean needsForce(Report report) {
         return report.summary().run().state() == RunState.BLOCKED
-                && !stepsAfterBlockingStep(report.records().stream()
+                && !RetryRules.stepsAfterBlockingStep(report.records().stream()
                                 .map(Detail::entry)
                                 .map(Operations::withoutPayload)
                                 .toList())
                         .isEmpty();
     }
 
-    /** Converts the view of a record back, with only the parts that {@link #stepsAfterBlockingStep} needs. */
+    /** Converts the view of a record back, with the parts that {@link RetryRules#stepsAfterBlockingStep} needs. */
     private static StoredRecord withoutPayload(Entry entry) {
         return new StoredRecord(
                 /* index= */ 0,
@@ -219,15 +261,6 @@ public final class Operations implements WorkflowsMXBean {
                 /* attempt= */ 0,
                 /* error= */ "",
                 /* payload= */ new byte[0]);
-    }
-
-    /** Returns the steps that the body has called after the step that blocks its run; none if no step does. */
-    private static List<String> stepsAfterBlockingStep(List<StoredRecord> history) {
-        StoredRecord last = history.isEmpty() ? null : history.get(history.size() - 1);
-        // A BLOCK record has the position of the step that has blocked the run, or 0 if no step has.
-        return last == null || last.kind() != Kind.BLOCK || last.position() == 0
-                ? List.of()
-                : RetryRules.stepsAfter(last.position(), history);
     }
 
     @Override
@@ -360,10 +393,5 @@ public final class Operations implements WorkflowsMXBean {
             throw new IllegalStateException("There is no run " + name + " \"" + key + "\".");
         }
         return run;
-    }
-
-    private static IllegalStateException refusal(StoredRun run, String remedy) {
-        return new IllegalStateException("Run " + run.name() + " \"" + run.key() + "\" is "
-                + run.state().name().toLowerCase(Locale.ROOT) + ". " + remedy);
     }
 }

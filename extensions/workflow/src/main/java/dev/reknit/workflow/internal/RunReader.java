@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the runs of a store to an operator, without arguments and results. Times are epoch milliseconds.
+ * Describes the runs of a store to an operator. Times are epoch milliseconds.
  *
  * @hidden Internal; not part of the API.
  */
@@ -50,6 +50,21 @@ public interface RunReader {
         return List.of();
     }
 
+    /** Returns the names and keys that may have unread messages, sorted. */
+    default List<RunStore.Address> recipients() {
+        throw RunViews.olderApplication();
+    }
+
+    /** Like {@link #unread}, with ids. Payloads need the key of an encrypted store. */
+    default List<Pending> pending(String name, String key, boolean withPayloads) {
+        throw RunViews.olderApplication();
+    }
+
+    /** Returns the arguments, results and received payloads of a run. Needs the key of an encrypted store. */
+    default List<Recorded> values(String name, String key) {
+        throw RunViews.olderApplication();
+    }
+
     /** Counts the runs by workflow version and state. */
     default List<RunStore.Count> counts() {
         return RunViews.count(RunViews.all(this));
@@ -74,6 +89,14 @@ public interface RunReader {
 
     /** A message that no run has received, without its payload. */
     record Unread(String name, long sent) {}
+
+    /** An unread message, which is queued if {@code sendOrStart} has sent it. Its encoded payload may be omitted. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    record Pending(String id, String name, long sent, boolean queued, byte[] value) {}
+
+    /** A record with its encoded value. That of a start or continuation is an array with the arguments at index 1. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    record Recorded(Entry entry, byte[] value) {}
 
     /** A child for which its parent waits. */
     record Awaited(String name, String key) {}

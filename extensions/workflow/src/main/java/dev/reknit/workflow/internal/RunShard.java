@@ -214,6 +214,12 @@ final class RunShard implements StoreChoice {
         return UnreadMessages.withInternal(sent, received);
     }
 
+    void forEachLetter(Consumer<Letter> action) {
+        for (Map<UUID, Letter> each : letters.values()) {
+            each.values().forEach(action);
+        }
+    }
+
     /** Passes each message whose key has no run to an action. */
     void forEachEarlyLetter(Consumer<Letter> action) {
         for (Map.Entry<String, Map<UUID, Letter>> each : letters.entrySet()) {

@@ -1,11 +1,16 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.store.CommitFailures;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +175,16 @@ public interface RunStore extends AutoCloseable {
      */
     boolean reset(StoredRun expected, RunState state, long due, String reason, int records);
 
+    /** Appends an operator's record. Only for use in {@link #together}, after a {@link #reset} of that run. */
+    default void append(StoredRun run, StoredRecord record) {
+        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+    }
+
+    /** Returns whether this store has thrown an exception, or one of its causes, because it was unavailable. */
+    default boolean isOutage(Throwable failure) {
+        return false;
+    }
+
     /** Deletes an ended run with its records and messages. Returns false if it has not ended or is gone. */
     boolean delete(StoredRun run);
 
@@ -241,6 +256,26 @@ public interface RunStore extends AutoCloseable {
         /** Returns the messages for a name and key, received or not, oldest first and with empty payloads. */
         default List<Message> list(String name, String key) {
             return List.of();
+        }
+
+        /** Returns the stored names and keys that have messages of the application, received or not. */
+        default List<Address> addresses() {
+            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+        }
+
+        /** Reads a listed message with its payload; null if it is gone. */
+        default @Nullable Message read(Message listed) {
+            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+        }
+
+        /**
+         * Deletes a listed message, while no run of its key can be started or claimed.
+         *
+         * @param holder the run that has the key; null for none
+         * @return false, without a change, if the message is gone, or the run's id, epoch or state is not as expected
+         */
+        default boolean discard(Address to, Message listed, @Nullable StoredRun holder) {
+            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
         }
 
         /** Marks as due each run whose awaited message has arrived. Returns whether any run may have become due. */
@@ -393,6 +428,33 @@ public interface RunStore extends AutoCloseable {
 
         public boolean isCommitted() {
             return unit.isCommitted();
+        }
+    }
+
+    /**
+     * Remembers the exceptions with which one store has reported an outage. They are known by identity, because a step
+     * may get the same class of exception from another store, or as the outcome of another run. Thread-safe.
+     */
+    @Internal
+    final class Outages {
+        private final Map<Throwable, Boolean> thrown = Collections.synchronizedMap(new WeakHashMap<>());
+
+        /** Remembers an exception of the store if it reports an outage, and returns it. */
+        public <T extends Throwable> T note(T failure) {
+            if (CommitFailures.isOutage(failure)) {
+                UndoLog paused = UndoLog.pause(); // The entry must outlast the rollback that the exception causes.
+                try {
+                    thrown.put(failure, true);
+                } finally {
+                    UndoLog.resume(paused);
+                }
+            }
+            return failure;
+        }
+
+        /** Implements {@link RunStore#isOutage}. */
+        public boolean haveCaused(Throwable failure) {
+            return !thrown.isEmpty() && CommitFailures.causes(failure).anyMatch(thrown::containsKey);
         }
     }
 }

@@ -34,9 +34,11 @@ final class Staging {
     private final Map<AtomicUnit, List<StagingSlot>> byTransaction = new ConcurrentHashMap<>();
     private final Consumer<StagingSlot.Start> insertRun;
     private final Consumer<RunShard.Letter> insertLetter;
+    private final RunStore.Outages outages;
 
     /** Takes the actions that insert a run and a message into their shard. */
-    Staging(Consumer<StagingSlot.Start> insertRun, Consumer<RunShard.Letter> insertLetter) {
+    Staging(Consumer<StagingSlot.Start> insertRun, Consumer<RunShard.Letter> insertLetter, RunStore.Outages outages) {
+        this.outages = outages;
         this.insertRun = insertRun;
         this.insertLetter = insertLetter;
     }
@@ -80,6 +82,8 @@ final class Staging {
         });
         try {
             return slot.locked(() -> work.apply(slot));
+        } catch (RuntimeException failure) {
+            throw outages.note(failure);
         } finally {
             CallingThread.afterTransaction(
                     () -> slots.computeIfPresent(id, (any, used) -> --used.users == 0 ? null : used));

@@ -4,6 +4,7 @@ import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row of a run. Times are epoch milliseconds by the store's clock.
@@ -66,6 +67,15 @@ public record StoredRun(
      */
     public RunState shownState() {
         return state == RunState.RUNNING && RunReason.of(this).keepsThread() ? RunState.WAITING : state;
+    }
+
+    /** Returns whether two readings of a key show no start, claim, reset or change of state. Null stands for no run. */
+    @Internal
+    public static boolean isUnchanged(@Nullable StoredRun before, @Nullable StoredRun now) {
+        if (before == null || now == null) {
+            return before == null && now == null;
+        }
+        return before.id.equals(now.id) && before.epoch == now.epoch && before.state == now.state;
     }
 
     /** Returns whether this run is neither blocked nor ended. */

@@ -71,7 +71,10 @@ public enum WorkflowCode implements Condition {
             Severity.WARN,
             "run approaches the limit of resumptions",
             "workflow key limit",
-            "let its loop call Workflows.continueWith");
+            "let its loop call Workflows.continueWith"),
+    WORKFLOW_MESSAGE_SENT(Severity.INFO, "operator has sent a message", "workflow key name id", ""),
+    WORKFLOW_MESSAGE_DISCARDED(Severity.INFO, "operator has discarded a message", "workflow key name id", ""),
+    WORKFLOW_STEP_COMPLETED(Severity.INFO, "operator has completed a step", "workflow key step", "");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

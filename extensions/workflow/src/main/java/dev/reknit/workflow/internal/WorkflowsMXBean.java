@@ -1,6 +1,8 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operates the runs of a store. An action that a run's state does not allow throws {@link IllegalStateException}.
@@ -34,6 +36,21 @@ public interface WorkflowsMXBean extends RunReader {
 
     /** Deletes an ended run, which frees its key. */
     void delete(String name, String key);
+
+    /** Sends an encoded value to an unfinished run. Returns false if the run already has a message with that id. */
+    default boolean send(String name, String key, String message, byte[] value, String id) {
+        throw RunViews.olderApplication();
+    }
+
+    /** Deletes the unread message with an id of {@link #pending}. The key need not have a run. */
+    default void discard(String name, String key, String id) {
+        throw RunViews.olderApplication();
+    }
+
+    /** Records an encoded result for the step at which a run is stuck. Null stands for a step without a result. */
+    default void complete(String name, String key, String step, byte @Nullable [] result, boolean force) {
+        throw RunViews.olderApplication();
+    }
 
     /** Stops or allows the resumption of runs. */
     void setPaused(boolean paused);

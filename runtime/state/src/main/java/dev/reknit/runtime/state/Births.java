@@ -225,7 +225,7 @@ public final class Births {
     void spareCarried(Throwable failure, LogScope scope) {
         // Within a replayed call, the exception must be that which an earlier release has produced.
         if (!(hasLogged || scope.touches != null || scope.copied != null)
-                || log.scopes().mayBeReplayed(scope.depth)) {
+                || log.scopes().isWithinReplayedCall(scope)) {
             return;
         }
         UndoLog paused = UndoLog.pause();

@@ -125,6 +125,11 @@ public interface CommitListener {
         return false;
     }
 
+    /** Returns whether a scope on the object belongs to no call, and only lets a replica roll back several calls. */
+    default boolean isTrial(Scope scope) {
+        return false;
+    }
+
     /**
      * Returns whether the log entries from a position on count as a change. Asked before a call is rejected for its
      * changes, and for a call that has joined a transaction. Must not throw.

@@ -91,6 +91,13 @@ final class OpenScopes {
         return mayBeReplayed(depth);
     }
 
+    /** Like {@link #mayBeReplayed()}, for the calls that enclose a scope. */
+    boolean isWithinReplayedCall(LogScope scope) {
+        CommitListener listener = scope.listener();
+        boolean isInTrial = scope.depth > 0 && listener != null && listener.isTrial(at(scope.depth - 1));
+        return mayBeReplayed(isInTrial ? scope.depth - 1 : scope.depth);
+    }
+
     /** Like {@link #mayBeReplayed()}, for this many outer scopes. */
     boolean mayBeReplayed(int count) {
         for (int i = 0; i < count; i++) {

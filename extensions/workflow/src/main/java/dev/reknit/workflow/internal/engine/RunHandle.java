@@ -19,6 +19,7 @@ import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.operator.StepCompletion;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Values;
@@ -101,12 +102,15 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public <T> Optional<T> published(Class<T> type) {
-        Values values =
-                served != null ? served.operation.valuesOf(type) : new Values(type.getClassLoader(), Stream.of(type));
+        Values values = valuesOf(type);
         StoredRun current = current();
         List<StoredRecord> history = store.history(current);
         boolean hasExpired = history.isEmpty() && current.state().hasEnded();
         return Published.read(run, hasExpired ? rememberedEnd().published() : history, type, values);
+    }
+
+    private Values valuesOf(Class<?> type) {
+        return served != null ? served.operation.valuesOf(type) : new Values(type.getClassLoader(), Stream.of(type));
     }
 
     private String reasonWithMessage(StoredRun stopped) {
@@ -165,6 +169,22 @@ public final class RunHandle implements WorkflowRun {
     public void forceRetry() {
         new Operations(store).retry(current(), /* force= */ true);
         engine.wake(name());
+    }
+
+    @Override
+    public void complete(String step, @Nullable Object result) {
+        complete(step, result, /* force= */ false);
+    }
+
+    private void complete(String step, @Nullable Object result, boolean force) {
+        new StepCompletion(store, current(), step, force)
+                .with(result, result == null ? Values.PLAIN : valuesOf(result.getClass()));
+        engine.wake(name());
+    }
+
+    @Override
+    public void forceComplete(String step, @Nullable Object result) {
+        complete(step, result, /* force= */ true);
     }
 
     @Override

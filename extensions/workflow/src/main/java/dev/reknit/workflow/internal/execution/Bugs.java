@@ -2,11 +2,13 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.values.FailureReport;
 import dev.reknit.workflow.internal.values.Misuses;
 import dev.reknit.workflow.internal.values.ProgrammingErrors;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,12 @@ public final class Bugs {
 
     /** The position of the step whose bug has ended the body; otherwise {@link #NO_STEP}. */
     private int blockingStep;
+
+    /** The calls that have thrown, by position. */
+    private final Map<Integer, BlockedStep> failedCalls = new HashMap<>();
+
+    /** The latest call for which the history had no usable outcome; null if there is none, or it was cancelled. */
+    private volatile @Nullable StepCall unfinished;
 
     Bugs(Execution execution, Operation workflow) {
         this.execution = execution;
@@ -124,6 +132,27 @@ public final class Bugs {
                 ? ""
                 : "; the recorded exception of " + latestOutcome.name() + " lacks " + fields
                         + ". If the handler needs that, catch the exception inside the step";
+    }
+
+    void noteFailed(BlockedStep call) {
+        failedCalls.put(call.position(), call);
+    }
+
+    void noteUnfinished(@Nullable StepCall call) {
+        unfinished = call;
+    }
+
+    @Nullable
+    StepCall unfinished() {
+        StepCall call = unfinished;
+        return call == null || call.isSettled() ? null : call;
+    }
+
+    /** Returns the call that an operator could complete, once the execution is blocked; null if there is none. */
+    @Nullable
+    BlockedStep blockedCall() {
+        StepCall call = unfinished();
+        return call != null ? call.describe() : failedCalls.get(blockingStep);
     }
 
     public int blockingStep() {

@@ -12,6 +12,7 @@ import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.operator.RecordedValues;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -30,10 +31,9 @@ import org.jspecify.annotations.Nullable;
  * lacks, and leaves the run to other processes.
  */
 public final class Continuation {
-    private static final String NAME = "continuation";
+    private static final String NAME = RecordedValues.CONTINUATION;
 
-    /** The epoch of the continuation, and the number of records before it, precede the arguments in the payload. */
-    private static final int HEADER_BYTES = 2 * Long.BYTES;
+    private static final int HEADER_BYTES = RecordedValues.CONTINUATION_HEADER_BYTES;
 
     /** Limits the numbering of steps, which spans all continuations of a run and must fit into an {@code int}. */
     private static final int MAX_POSITION = 2_000_000_000;

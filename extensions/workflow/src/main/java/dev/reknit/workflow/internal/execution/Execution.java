@@ -577,6 +577,14 @@ public final class Execution {
         }
     }
 
+    /** Halts as a crash would, if an outage of the run's own store has caused an exception of the application. */
+    void haltIfOutage(@Nullable Throwable failure) {
+        if (failure instanceof Exception && engine.store().isOutage(failure)) {
+            engine.report(failure);
+            throw suspendWithDelay(failure);
+        }
+    }
+
     // ---- Writing records
 
     /** Creates the next record of the history, without writing it. It has no attempt number and no exception. */

@@ -22,6 +22,13 @@ final class ResumptionLimits {
     static void check(Execution execution) {
         StoredRun run = execution.run;
         if (run.claims() > MAX_CLAIMS) {
+            // A replay finds the step for the operator. It is tried only once, since the body may cause the crashes.
+            if (run.claims() == MAX_CLAIMS + 1) {
+                Execution replay = new Execution(execution.served, run, execution.background)
+                        .verify(execution.records())
+                        .execution();
+                execution.bugs.noteUnfinished(replay.bugs.unfinished());
+            }
             throw execution.block("its process ended " + MAX_CLAIMS + " times without progress", null);
         }
         // Each claim raises the epoch. Once a run was blocked here, only an operator resumes it, so its resumptions are

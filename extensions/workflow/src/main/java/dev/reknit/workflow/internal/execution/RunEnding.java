@@ -9,6 +9,7 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.execution.Execution.Outcome;
 import dev.reknit.workflow.internal.execution.Execution.Undo;
+import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.FailureReport;
@@ -18,6 +19,7 @@ import dev.reknit.workflow.internal.values.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +92,7 @@ public final class RunEnding {
     /** Throws a halt if the run is cancelled, or must not end with the outcome of its body. */
     private void haltUnlessOutcomeIsFinal(@Nullable Throwable failure) {
         execution.rethrowHalt();
+        execution.haltIfOutage(failure);
         // A replay has to reach the record of the cancellation, so the time that the body has read precedes it.
         if (execution.isCancelled()) {
             execution.recordClock();
@@ -243,19 +246,21 @@ public final class RunEnding {
         boolean wasOwner = engine.release(run, hasNewReason || isLastBlockOutdated() ? withBlockRecord(stop) : stop);
         // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
         if (wasOwner && (hasNewReason || execution.isRetried())) {
-            engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), stop.getCause());
+            engine.publish(BlockNotice.of(execution, stop.reason), stop.getCause());
         }
     }
 
     /**
      * Returns whether the history ends with a {@code BLOCK} record that no longer shows whether the run is between
-     * steps (in its {@code attempt}), or which step a retry would repeat (in its {@code position}).
+     * steps (in its {@code attempt}), which step a retry would repeat (in its {@code position}), or which one an
+     * operator could complete.
      */
     private boolean isLastBlockOutdated() {
         StoredRecord block = execution.history().lastBlock();
         return block != null
                 && (block.attempt() != execution.patches.attemptOfBlockRecord()
-                        || block.position() != execution.bugs.blockingStep());
+                        || block.position() != execution.bugs.blockingStep()
+                        || !Objects.equals(BlockedStep.describedIn(block), execution.bugs.blockedCall()));
     }
 
     /**
@@ -268,13 +273,15 @@ public final class RunEnding {
             return stop;
         }
         Throwable cause = stop.getCause();
+        byte[] report = cause == null ? Execution.EMPTY : encodeReport(cause);
+        BlockedStep call = execution.bugs.blockedCall();
         StoredRecord record = execution.record(
                 execution.bugs.blockingStep(),
                 Kind.BLOCK,
                 stop.reason,
                 execution.patches.attemptOfBlockRecord(),
                 cause,
-                cause == null ? Execution.EMPTY : encodeReport(cause));
+                call == null ? report : call.addTo(report));
         return new Halt(stop.state, stop.due, stop.reason, cause, record);
     }
 

@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
@@ -15,6 +16,7 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.CommitFailures;
 import dev.reknit.workflow.internal.values.FailureReport;
@@ -102,6 +104,9 @@ public final class StepCall implements DurableAttempts {
     /** Whether a check has found the run cancelled or no longer owned. Once true, it stays true. */
     private volatile boolean unwanted;
 
+    /** What the latest attempt has thrown; null if it has returned, or is still running. */
+    private volatile @Nullable Throwable attemptFailure;
+
     public StepCall(Execution execution, Operation operation, @Nullable Object self, @Nullable Object[] arguments) {
         this.execution = execution;
         this.operation = operation;
@@ -176,6 +181,7 @@ public final class StepCall implements DurableAttempts {
             outcome = execution.append(execution.copy(outcomeBeforeRetry));
             return false;
         }
+        execution.bugs.noteUnfinished(this);
         // The last case is a crash during the step, which has left no record.
         boolean mayHaveRunBefore =
                 hasUnsavedResult || failedAttempts > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep();
@@ -227,6 +233,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     private Halt cancel(StoredRecord record) {
+        execution.bugs.noteUnfinished(null);
         if (record.attempt() > 0) { // In a CANCEL record, this means that the step may have had an effect.
             registerUndo(null);
         }
@@ -245,8 +252,12 @@ public final class StepCall implements DurableAttempts {
         };
         StepCall before = CURRENT.get();
         CURRENT.set(this);
+        attemptFailure = null;
         try {
             return operation.atomic ? atomically(plain) : callThroughHooks(plain);
+        } catch (Exception failure) {
+            attemptFailure = failure;
+            throw failure;
         } finally {
             CURRENT.set(before);
         }
@@ -418,6 +429,9 @@ public final class StepCall implements DurableAttempts {
     }
 
     private StoredRecord appendFailure(Throwable failure) {
+        // A timeout replaces the exception of an attempt that has waited for the store in vain.
+        execution.haltIfOutage(failure instanceof TimeoutException ? attemptFailure : null);
+        execution.haltIfOutage(failure);
         execution.haltUnlessRecordable(failure);
         if (isUndoCall()) {
             throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
@@ -431,6 +445,20 @@ public final class StepCall implements DurableAttempts {
             Environment.current()
                     .publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(execution.run.name(), operation.stepName()));
         }
+    }
+
+    BlockedStep describe() {
+        Class<?> type = operation.method.getReturnType();
+        String result = isUndoCall() || type == void.class
+                ? BlockedStep.VOID
+                : GuardedMethod.boxed(type).getName();
+        return new BlockedStep(position, operation.stepName(), fingerprint, result);
+    }
+
+    /** Returns whether the history has a result or an exception for this call. */
+    boolean isSettled() {
+        StoredRecord record = outcome;
+        return record != null && record.kind() != Kind.UNSAVED;
     }
 
     /** Returns whether this is the call of an undo method, whose result is not used. */
@@ -482,6 +510,7 @@ public final class StepCall implements DurableAttempts {
             registerUndo(null);
             // Each replay blocks the run here again, so a cancellation has to take effect before that.
             execution.haltIfCancelled();
+            execution.bugs.noteUnfinished(this);
             throw blockAsUnsaved(value);
         }
         if (record.kind() == Kind.FAILURE) {
@@ -489,6 +518,7 @@ public final class StepCall implements DurableAttempts {
                 registerUndo(null);
             }
             Throwable failure = (Throwable) Objects.requireNonNull(value);
+            execution.bugs.noteFailed(describe());
             execution.continueAfterStep(record, failure);
             throw failure;
         }
@@ -512,6 +542,9 @@ public final class StepCall implements DurableAttempts {
             Class<?> type = operation.method.getReturnType();
             if (record.kind() == Kind.UNSAVED || type == void.class) {
                 return value;
+            }
+            if (BlockedStep.isGiven(record)) {
+                Values.checkType(value, operation.method.getGenericReturnType());
             }
             return GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {

@@ -87,6 +87,9 @@ public final class Waits {
      */
     private int timedOutPosition = -1;
 
+    /** The id of the unread message whose payload is being checked, or has blocked the run; otherwise null. */
+    private @Nullable UUID unaccepted;
+
     Waits(Execution execution, Operation workflow) {
         this.execution = execution;
         this.workflow = workflow;
@@ -231,7 +234,9 @@ public final class Waits {
                 record = execution.record(position, Kind.TIMEOUT, name, Execution.EMPTY);
             } else {
                 record = execution.record(position, Kind.MESSAGE, name, payload);
+                unaccepted = message == null ? null : message.id();
                 check.accept(record);
+                unaccepted = null;
             }
             if (message != null && isQueued(message)) {
                 appendAndDequeue(record, message);
@@ -391,7 +396,9 @@ public final class Waits {
         try {
             return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
         } catch (RuntimeException unreadable) {
-            throw execution.blockAsMisfit("the " + record.name() + " is not a " + type.getName(), unreadable);
+            // With the id, each further unreadable message is a new reason, and is reported.
+            String id = unaccepted == null ? "" : "; its id is " + unaccepted;
+            throw execution.blockAsMisfit("the " + record.name() + " is not a " + type.getName() + id, unreadable);
         }
     }
 
@@ -412,6 +419,11 @@ public final class Waits {
     /** Returns the ids of the messages that the body has received. */
     Set<UUID> received() {
         return received;
+    }
+
+    @Nullable
+    UUID unaccepted() {
+        return unaccepted;
     }
 
     /** Lets a wait on the thread read the store now. Any thread may call it. */

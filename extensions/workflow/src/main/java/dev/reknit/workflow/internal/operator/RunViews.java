@@ -20,6 +20,7 @@ import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.FailureReport;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -176,5 +177,17 @@ public final class RunViews {
     /** A run that waits for a message on its thread needs no claim, so it is never overdue. */
     private static long dueOf(Run run) {
         return new RunReason(run.reason()).keepsThread() ? Long.MAX_VALUE : run.due();
+    }
+
+    /** Returns the rejection of an operation that the bean of an earlier release lacks. */
+    public static IllegalStateException olderApplication() {
+        return new IllegalStateException("The application's version of Reknit lacks this action."
+                + " Upgrade it, or pass the location of its store.");
+    }
+
+    /** Returns the rejection of an action that the state of a run does not allow. */
+    public static IllegalStateException refusal(StoredRun run, String remedy) {
+        return new IllegalStateException("Run " + run.name() + " \"" + run.key() + "\" is "
+                + run.state().name().toLowerCase(Locale.ROOT) + ". " + remedy);
     }
 }

@@ -21,6 +21,9 @@ public final class CommitFailures {
      */
     private static final String ABORTED = "25P02";
 
+    /** SQL states by which a working database rejects a statement: a conflict, a missing right or table, a limit. */
+    private static final List<String> NO_OUTAGES = List.of("0A", "40", "42", "54");
+
     private static final int MAX_CAUSES = 20;
 
     private CommitFailures() {}
@@ -45,6 +48,13 @@ public final class CommitFailures {
                                 && REJECTIONS.stream().noneMatch(sqlState(each)::startsWith)));
     }
 
+    /** Returns whether an exception of a store means that the store is unavailable, whatever it is asked. */
+    public static boolean isOutage(Throwable failure) {
+        return !(failure instanceof FencedException)
+                && isOfStore(failure)
+                && NO_OUTAGES.stream().noneMatch(sqlState(failure)::startsWith);
+    }
+
     private static String sqlState(Throwable failure) {
         return causes(failure)
                 .map(each -> each instanceof SQLException sql ? Objects.toString(sql.getSQLState(), "") : "")
@@ -53,7 +63,7 @@ public final class CommitFailures {
                 .orElse("");
     }
 
-    private static Stream<Throwable> causes(Throwable failure) {
+    public static Stream<Throwable> causes(Throwable failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES);
     }

@@ -31,6 +31,9 @@ public record FailureReport(String type, @Nullable String message, String trace)
     private static final int TREE = 6;
     private static final int OMITTED = 7;
 
+    /** The index at which the array of a {@code BLOCK} record may describe a step. */
+    public static final int BLOCKED_STEP = 8;
+
     /** An offset beyond every payload, for the kinds of record without a report. */
     private static final int NO_REPORT = Integer.MAX_VALUE;
 

@@ -52,6 +52,12 @@ public record Fingerprint(long value, int classes, int fields) {
         }
     };
 
+    /** Reads the fingerprint at the start of a payload. */
+    public static Fingerprint in(byte[] payload) {
+        ByteBuffer stored = ByteBuffer.wrap(payload);
+        return new Fingerprint(stored.getLong(), stored.getInt(), stored.getInt());
+    }
+
     public static Fingerprint of(@Nullable Object[] arguments) {
         Walk walk = new Walk(any -> 0);
         return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());

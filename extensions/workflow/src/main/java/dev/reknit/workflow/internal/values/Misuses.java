@@ -14,6 +14,9 @@ public final class Misuses {
      */
     public static final String KEY_IN_USE = " exists with other arguments. Repeat the same call, or use a new key";
 
+    /** The limit for the names of messages and patches. */
+    public static final int MAX_NAME_LENGTH = 200;
+
     private Misuses() {}
 
     public static boolean isKeyInUse(Throwable failure) {
@@ -41,5 +44,23 @@ public final class Misuses {
         return new RefusedCallException(
                 "The run " + run.key() + " of " + run.name()
                         + " is still being cancelled. Start it again after its end, outside of the transaction that cancels it");
+    }
+
+    public static String checkedMessageName(String name) {
+        if (isInvalidName(name)) {
+            throw StoredClasses.wrongArgument("The name of a message must have 1 to " + MAX_NAME_LENGTH
+                    + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
+        }
+        return name;
+    }
+
+    public static boolean isInvalidName(String name) {
+        return name.isEmpty()
+                || name.length() > MAX_NAME_LENGTH
+                || name.codePoints().anyMatch(Misuses::isUnstorable);
+    }
+
+    private static boolean isUnstorable(int codePoint) {
+        return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
     }
 }

@@ -1,20 +1,28 @@
 package dev.reknit.workflow.internal.values;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.encoding.CallDecoding;
 import dev.reknit.runtime.encoding.CallEncoding;
 import dev.reknit.runtime.encoding.CallShape;
 import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.WorkflowHooks;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -163,6 +171,40 @@ public final class Values {
                             /* existing= */ Map.of())[0];
         } finally {
             WorkflowHooks.keepOrder(before);
+        }
+    }
+
+    /** Reads a value without its classes into an empty tree, which then resolves the references of the result. */
+    public static StateNode inspect(byte[] bytes, StateTree tree) {
+        if (bytes.length == 0) {
+            return new StateNode.Value("null", null);
+        }
+        int valueOffset = Integer.BYTES + ByteBuffer.wrap(bytes).getInt();
+        tree.record(RecordSink.CLASSES, Arrays.copyOfRange(bytes, Integer.BYTES, valueOffset));
+        return Objects.requireNonNull(
+                tree.arguments(Arrays.copyOfRange(bytes, valueOffset, bytes.length), VALUE, Map.of())
+                        .get("value"));
+    }
+
+    /** Throws a {@link ClassCastException} unless a value has a type, with the elements of the JDK's containers. */
+    public static void checkType(@Nullable Object value, Type type) {
+        if (type instanceof Class<?> plain) {
+            Object unused = GuardedMethod.boxed(plain).cast(value);
+        } else if (type instanceof WildcardType wildcard) {
+            checkType(value, wildcard.getUpperBounds()[0]);
+        } else if (type instanceof ParameterizedType generic) {
+            checkType(value, generic.getRawType());
+            // The parameters of another class need not stand for its elements.
+            Object container = ((Class<?>) generic.getRawType()).getClassLoader() == null ? value : null;
+            Type[] of = generic.getActualTypeArguments();
+            if (container instanceof Optional<?> optional) {
+                checkType(optional.orElse(null), of[0]);
+            } else if (container instanceof Collection<?> elements) {
+                elements.forEach(each -> checkType(each, of[0]));
+            } else if (container instanceof Map<?, ?> map) {
+                map.keySet().forEach(each -> checkType(each, of[0]));
+                map.values().forEach(each -> checkType(each, of[1]));
+            }
         }
     }
 

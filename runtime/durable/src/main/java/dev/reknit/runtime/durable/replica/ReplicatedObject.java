@@ -98,6 +98,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Whether the running call is that of another process. Guarded by the object's lock. */
     private boolean isRemoteCall;
 
+    /** The scope around the calls of the running trial. Guarded by the object's lock. */
+    private @Nullable Scope trialScope;
+
     /** Opens the scope of {@link #tentatively}; created on first use. */
     private @Nullable CheckpointGate trialGate;
 
@@ -426,11 +429,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
         ReplicaTrial trial = new ReplicaTrial(this, parts);
         Scope scope = trialGate.open(self, null);
+        trialScope = scope;
         boolean commits = false;
         try {
             commits = task.test(trial);
             return commits;
         } finally {
+            trialScope = null;
             if (commits) {
                 scope.succeeded();
             } else {
@@ -438,6 +443,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             }
             parts.fingerprints().end(commits);
         }
+    }
+
+    @Override
+    public boolean isTrial(Scope scope) {
+        return scope == trialScope;
     }
 
     private void rollBack(Scope scope, ReplicaTrial trial) {

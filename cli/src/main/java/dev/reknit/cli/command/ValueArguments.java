@@ -1,0 +1,43 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.workflow.internal.values.Values;
+import java.math.BigDecimal;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The payload or result that an operator gives. Its option names the type, which the text alone would not show. */
+final class ValueArguments {
+    @Option(names = "--string", paramLabel = "TEXT", description = "A String.")
+    private @Nullable String asString;
+
+    @Option(names = "--boolean", arity = "1", paramLabel = "true|false", description = "A boolean.")
+    private @Nullable Boolean asBoolean;
+
+    @Option(names = "--int", paramLabel = "NUMBER", description = "An int.")
+    private @Nullable Integer asInt;
+
+    @Option(names = "--long", paramLabel = "NUMBER", description = "A long.")
+    private @Nullable Long asLong;
+
+    @Option(names = "--float", paramLabel = "NUMBER", description = "A float.")
+    private @Nullable Float asFloat;
+
+    @Option(names = "--double", paramLabel = "NUMBER", description = "A double.")
+    private @Nullable Double asDouble;
+
+    @Option(names = "--decimal", paramLabel = "NUMBER", description = "A BigDecimal.")
+    private @Nullable BigDecimal asDecimal;
+
+    @Option(names = "--null", description = "Null, as the result of a step.")
+    boolean isNull;
+
+    byte[] encode() {
+        return Values.PLAIN.encode(
+                Stream.<@Nullable Object>of(asString, asBoolean, asInt, asLong, asFloat, asDouble, asDecimal)
+                        .filter(Objects::nonNull)
+                        .findAny()
+                        .orElse(null));
+    }
+}

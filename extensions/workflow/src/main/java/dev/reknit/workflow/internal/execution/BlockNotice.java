@@ -1,0 +1,58 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.runtime.event.Notice;
+import dev.reknit.runtime.internal.OperatingSystem;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.history.BlockedStep;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.RunReason;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Creates the event of a blocked run, whose field {@code fix} has the commands that free that run. */
+final class BlockNotice {
+    private BlockNotice() {}
+
+    static Notice of(Execution execution, String reason) {
+        Notice general = WorkflowCode.WORKFLOW_BLOCKED.with(execution.run.name(), execution.run.key(), reason);
+        Map<String, Object> values = new LinkedHashMap<>(general.values());
+        values.put("fix", fix(execution, new RunReason(reason)).replaceAll("\\p{Cc}", " "));
+        return new Notice(general.condition(), values);
+    }
+
+    private static String fix(Execution execution, RunReason reason) {
+        String name = execution.run.name();
+        String key = execution.run.key();
+        UUID message = execution.waits.unaccepted();
+        if (message != null) {
+            return "deploy code that reads the message, or run: " + command("discard", name, key, message.toString());
+        }
+        int bug = execution.bugs.blockingStep();
+        boolean needsForce = bug != Bugs.NO_STEP
+                && !RetryRules.stepsAfter(bug, execution.records()).isEmpty();
+        String force = needsForce ? " --force" : "";
+        String retry = (needsForce ? "check that the later steps have not reversed its work, " : "")
+                + "fix the cause, then run: " + command("retry" + force, name, key);
+        BlockedStep call = execution.bugs.blockedCall();
+        if (call == null && reason.isMisfit()) {
+            call = BlockedStep.of(reason, execution.records());
+        }
+        return call == null
+                ? retry
+                : retry + "; or do the step's work by other means, and run"
+                        + (call.type().equals(BlockedStep.VOID) ? ": " : " with its result: ")
+                        + command("complete" + force, name, key, call.name());
+    }
+
+    /** The command line takes a leading {@code -} for an option, and a single {@code @} for a file of arguments. */
+    private static String command(String action, String... arguments) {
+        return "reknit runs PLACE " + action
+                + (Stream.of(arguments).anyMatch(each -> each.startsWith("-")) ? " -- " : " ")
+                + Stream.of(arguments)
+                        .map(each -> OperatingSystem.shellArgument(each.replaceFirst("^@(?=.)", "@@")))
+                        .collect(Collectors.joining(" "));
+    }
+}
