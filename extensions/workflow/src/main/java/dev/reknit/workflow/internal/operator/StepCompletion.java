@@ -76,8 +76,14 @@ public final class StepCompletion {
                     + result.getClass().getName()
                     + ". Pass that type, or use --force or forceComplete if the step has changed.");
         }
-        byte[] encoded = values.encode(result);
-        values.decode(encoded, 0); // Fails before anything is stored if the result cannot be read back.
+        byte[] encoded;
+        try {
+            encoded = values.encode(result);
+            values.decode(encoded, 0); // Fails before anything is stored if the result cannot be read back.
+        } catch (RuntimeException unsaveable) {
+            throw new IllegalArgumentException(
+                    "The result cannot be saved: " + Values.problemOfResult(unsaveable), unsaveable);
+        }
         commit(encoded);
     }
 
