@@ -14,6 +14,7 @@ import dev.reknit.runtime.view.Json;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunReader.Pending;
 import dev.reknit.workflow.internal.RunReader.Recorded;
+import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Address;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.values.Values;
@@ -22,11 +23,13 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints unread messages, and the values of runs, for {@code reknit runs}. */
 final class RunValues {
     private static final int MAX_DEPTH = 100;
+    private static final String DIRECTION_CONTROLS = "[\\u202a-\\u202e\\u2066-\\u2069]";
 
     private RunValues() {}
 
@@ -62,9 +65,19 @@ final class RunValues {
     }
 
     /** Prints the values in the records of a run, and then those of its unread messages. */
-    static void printAll(List<Recorded> values, List<Pending> unread, PrintWriter out) {
+    static void printAll(String workflow, List<Recorded> values, List<Pending> unread, PrintWriter out) {
         out.println();
-        values.forEach(each -> print(title(each.entry()), each.entry().name(), read(each), out));
+        // The record of a child's result does not name that child, so the names of all children count.
+        String children = values.stream()
+                .map(each -> each.entry().name())
+                .filter(each -> each.startsWith(RunStore.CHILD_START))
+                .distinct()
+                .collect(Collectors.joining(","));
+        for (Recorded each : values) {
+            String name =
+                    each.entry().kind().equals("END") ? workflow : each.entry().name();
+            print(title(each.entry()), name.equals(StoredRun.RECEIVING) ? children : name, read(each), out);
+        }
         unread.forEach(
                 each -> print("Unread message " + each.name() + " " + each.id(), each.name(), read(each.value()), out));
     }
@@ -80,7 +93,7 @@ final class RunValues {
         };
     }
 
-    /** The name of a step or message counts like that of a field, as in {@code fetchToken}. */
+    /** The name of a workflow, step or message counts like that of a field, as in {@code fetchToken}. */
     private static void print(String title, String name, State value, PrintWriter out) {
         out.print(Texts.plain(title) + ": ");
         if (Secrets.isSecret(name)) {
@@ -90,7 +103,7 @@ final class RunValues {
         PrintWriter escaping = new PrintWriter(out) {
             @Override
             public void println(String line) {
-                super.println(Texts.plain(line));
+                super.println(Texts.plain(line).replaceAll(DIRECTION_CONTROLS, "\ufffd"));
             }
         };
         new StateText(ConsoleTree.masked(value, value.root()), escaping, MAX_DEPTH).print();

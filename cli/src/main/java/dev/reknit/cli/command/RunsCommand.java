@@ -487,7 +487,7 @@ public final class RunsCommand implements Callable<Integer> {
             printRecords(report.records(), out);
             printUnread(unread, out);
             if (withValues) {
-                RunValues.printAll(values, pending, out);
+                RunValues.printAll(run.name(), values, pending, out);
             }
         }
         return run.state() == RunState.BLOCKED;

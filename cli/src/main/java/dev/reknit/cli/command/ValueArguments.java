@@ -12,8 +12,8 @@ final class ValueArguments {
     @Option(names = "--string", paramLabel = "TEXT", description = "A String.")
     private @Nullable String asString;
 
-    @Option(names = "--boolean", arity = "1", paramLabel = "true|false", description = "A boolean.")
-    private @Nullable Boolean asBoolean;
+    @Option(names = "--boolean", paramLabel = "true|false", description = "A boolean.")
+    private @Nullable Truth asBoolean;
 
     @Option(names = "--int", paramLabel = "NUMBER", description = "An int.")
     private @Nullable Integer asInt;
@@ -30,12 +30,19 @@ final class ValueArguments {
     @Option(names = "--decimal", paramLabel = "NUMBER", description = "A BigDecimal.")
     private @Nullable BigDecimal asDecimal;
 
-    @Option(names = "--null", description = "Null, as the result of a step.")
+    @Option(names = "--null", arity = "0", description = "Null, as the result of a step.")
     boolean isNull;
 
+    /** Unlike a boolean option, this rejects an empty text. */
+    enum Truth {
+        TRUE,
+        FALSE
+    }
+
     byte[] encode() {
+        Boolean truth = asBoolean == null ? null : asBoolean == Truth.TRUE;
         return Values.PLAIN.encode(
-                Stream.<@Nullable Object>of(asString, asBoolean, asInt, asLong, asFloat, asDouble, asDecimal)
+                Stream.<@Nullable Object>of(asString, truth, asInt, asLong, asFloat, asDouble, asDecimal)
                         .filter(Objects::nonNull)
                         .findAny()
                         .orElse(null));

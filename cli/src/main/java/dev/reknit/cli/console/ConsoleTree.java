@@ -57,8 +57,13 @@ public final class ConsoleTree {
         } else if (node instanceof StateNode.Fields object) {
             return new StateNode.Fields(object.number(), object.type(), mask(object.fields()));
         } else if (node instanceof StateNode.Elements list && !State.isOfPrimitives(list)) {
-            List<StateNode> elements =
-                    list.elements().stream().map(ConsoleTree::mask).toList();
+            // The serialized form of a library's map does not show which value belongs to which key.
+            boolean hidesAll = !list.type().startsWith("java.")
+                    && !list.type().endsWith("[]")
+                    && list.elements().stream().anyMatch(ConsoleTree::isSecret);
+            List<StateNode> elements = list.elements().stream()
+                    .map(each -> hidesAll ? HIDDEN : mask(each))
+                    .toList();
             return new StateNode.Elements(list.number(), list.type(), mask(list.fields()), elements);
         } else if (node instanceof StateNode.Entries map) {
             return new StateNode.Entries(map.number(), map.type(), mask(map.fields()), maskEntries(map.entries()));

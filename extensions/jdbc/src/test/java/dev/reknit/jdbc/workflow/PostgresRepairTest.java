@@ -41,6 +41,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An operator's repairs, and outages within steps, in a database. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
@@ -174,6 +177,31 @@ class PostgresRepairTest {
                     operator.pending("announce", "k", false).get(0).id());
             assertThat(start).succeedsWithin(Duration.ofMinutes(1));
         });
+    }
+
+    @Test
+    void outageThatAlsoFailsSpringsRollback_repeatsTheStep() {
+        Environment environment = OrderNode.share(inRealTime(), pool, "1h");
+        try (Environment.Binding here = environment.bind()) {
+            TransactionTemplate transaction =
+                    new TransactionTemplate(new DataSourceTransactionManager(AtomicDataSource.of(wire)));
+            Orders orders = WovenClasses.make(Orders.class, "OrderFlow");
+            List<Integer> steps = new ArrayList<>();
+            orders.onStep((key, step) -> transaction.executeWithoutResult(status -> {
+                steps.add(step);
+                wire.setDown(steps.size() == 2);
+                Workflows.send("announce", "other", "note", step);
+            }));
+            Engines.register(orders);
+            assertThatThrownBy(() -> orders.announce("k"))
+                    .hasMessageContaining("continues without this caller")
+                    .hasCauseInstanceOf(TransactionSystemException.class);
+            wire.setDown(false);
+            orders.announce("k");
+            assertThat(steps).containsExactly(1, 2, 2, 3);
+        } finally {
+            Stores.of(environment).close();
+        }
     }
 
     @Test

@@ -454,7 +454,7 @@ public interface RunStore extends AutoCloseable {
 
         /** Implements {@link RunStore#isOutage}. */
         public boolean haveCaused(Throwable failure) {
-            return !thrown.isEmpty() && CommitFailures.causes(failure).anyMatch(thrown::containsKey);
+            return !thrown.isEmpty() && CommitFailures.origins(failure).anyMatch(thrown::containsKey);
         }
     }
 }

@@ -260,6 +260,8 @@ class BlockedRunsTest {
             strings = {
                 "send a b c",
                 "send a b c --null",
+                "send a b c --boolean=",
+                "complete a b c --null=false",
                 "send a b c --int 1 --long 1",
                 "send a b c --int x",
                 "discard a b",

@@ -43,7 +43,7 @@ final class BlockNotice {
         return call == null
                 ? retry
                 : retry + "; or do the step's work by other means, and run"
-                        + (call.type().equals(BlockedStep.VOID) ? ": " : " with its result: ")
+                        + (call.type().equals(BlockedStep.VOID) ? ": " : " with its result after PLACE: ")
                         + command("complete" + force, name, key, call.name());
     }
 

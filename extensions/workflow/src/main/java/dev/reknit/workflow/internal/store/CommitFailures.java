@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait. */
 public final class CommitFailures {
@@ -63,7 +64,24 @@ public final class CommitFailures {
                 .orElse("");
     }
 
-    public static Stream<Throwable> causes(Throwable failure) {
+    /** Returns an exception with its causes, and with those that a failed rollback of Spring has replaced. */
+    public static Stream<Throwable> origins(Throwable failure) {
+        return causes(failure).flatMap(each -> Stream.concat(Stream.of(each), causes(replacedBy(each))));
+    }
+
+    private static @Nullable Throwable replacedBy(Throwable failure) {
+        try {
+            return failure.getClass().getName().equals("org.springframework.transaction.TransactionSystemException")
+                    ? (Throwable) failure.getClass()
+                            .getMethod("getApplicationException")
+                            .invoke(failure)
+                    : null;
+        } catch (ReflectiveOperationException otherVersion) {
+            return null;
+        }
+    }
+
+    private static Stream<Throwable> causes(@Nullable Throwable failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES);
     }

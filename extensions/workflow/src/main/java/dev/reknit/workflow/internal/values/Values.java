@@ -186,7 +186,7 @@ public final class Values {
                         .get("value"));
     }
 
-    /** Throws a {@link ClassCastException} unless a value has a type, with the elements of the JDK's containers. */
+    /** Throws a {@link ClassCastException} unless a value has a type, with the elements of collections and maps. */
     public static void checkType(@Nullable Object value, Type type) {
         if (type instanceof Class<?> plain) {
             Object unused = GuardedMethod.boxed(plain).cast(value);
@@ -194,14 +194,12 @@ public final class Values {
             checkType(value, wildcard.getUpperBounds()[0]);
         } else if (type instanceof ParameterizedType generic) {
             checkType(value, generic.getRawType());
-            // The parameters of another class need not stand for its elements.
-            Object container = ((Class<?>) generic.getRawType()).getClassLoader() == null ? value : null;
             Type[] of = generic.getActualTypeArguments();
-            if (container instanceof Optional<?> optional) {
+            if (value instanceof Optional<?> optional) {
                 checkType(optional.orElse(null), of[0]);
-            } else if (container instanceof Collection<?> elements) {
+            } else if (value instanceof Collection<?> elements && of.length == 1) {
                 elements.forEach(each -> checkType(each, of[0]));
-            } else if (container instanceof Map<?, ?> map) {
+            } else if (value instanceof Map<?, ?> map && of.length == 2) {
                 map.keySet().forEach(each -> checkType(each, of[0]));
                 map.values().forEach(each -> checkType(each, of[1]));
             }
