@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Presents a state one level at a time, with its secrets masked. */
-final class ConsoleTree {
+public final class ConsoleTree {
     private static final int PAGE = 100;
     private static final StateNode HIDDEN = new StateNode.Value("", Secrets.MASK);
 
@@ -47,7 +47,7 @@ final class ConsoleTree {
     }
 
     /** Returns a part of a state in which no secret can be reached. */
-    static State masked(State state, StateNode root) {
+    public static State masked(State state, StateNode root) {
         return new State(number -> mask(state.resolved(new StateNode.Reference(number))), mask(state.resolved(root)));
     }
 
@@ -57,8 +57,13 @@ final class ConsoleTree {
         } else if (node instanceof StateNode.Fields object) {
             return new StateNode.Fields(object.number(), object.type(), mask(object.fields()));
         } else if (node instanceof StateNode.Elements list && !State.isOfPrimitives(list)) {
-            List<StateNode> elements =
-                    list.elements().stream().map(ConsoleTree::mask).toList();
+            // The serialized form of a library's map does not show which value belongs to which key.
+            boolean hidesAll = !list.type().startsWith("java.")
+                    && !list.type().endsWith("[]")
+                    && list.elements().stream().anyMatch(ConsoleTree::isSecret);
+            List<StateNode> elements = list.elements().stream()
+                    .map(each -> hidesAll ? HIDDEN : mask(each))
+                    .toList();
             return new StateNode.Elements(list.number(), list.type(), mask(list.fields()), elements);
         } else if (node instanceof StateNode.Entries map) {
             return new StateNode.Entries(map.number(), map.type(), mask(map.fields()), maskEntries(map.entries()));

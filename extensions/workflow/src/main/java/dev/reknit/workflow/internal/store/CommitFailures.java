@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait. */
 public final class CommitFailures {
@@ -20,6 +21,9 @@ public final class CommitFailures {
      * transaction.
      */
     private static final String ABORTED = "25P02";
+
+    /** SQL states by which a working database rejects a statement: a conflict, a missing right or table, a limit. */
+    private static final List<String> NO_OUTAGES = List.of("0A", "40", "42", "54");
 
     private static final int MAX_CAUSES = 20;
 
@@ -45,6 +49,13 @@ public final class CommitFailures {
                                 && REJECTIONS.stream().noneMatch(sqlState(each)::startsWith)));
     }
 
+    /** Returns whether an exception of a store means that the store is unavailable, whatever it is asked. */
+    public static boolean isOutage(Throwable failure) {
+        return !(failure instanceof FencedException)
+                && isOfStore(failure)
+                && NO_OUTAGES.stream().noneMatch(sqlState(failure)::startsWith);
+    }
+
     private static String sqlState(Throwable failure) {
         return causes(failure)
                 .map(each -> each instanceof SQLException sql ? Objects.toString(sql.getSQLState(), "") : "")
@@ -53,7 +64,24 @@ public final class CommitFailures {
                 .orElse("");
     }
 
-    private static Stream<Throwable> causes(Throwable failure) {
+    /** Returns an exception with its causes, and with those that a failed rollback of Spring has replaced. */
+    public static Stream<Throwable> origins(Throwable failure) {
+        return causes(failure).flatMap(each -> Stream.concat(Stream.of(each), causes(replacedBy(each))));
+    }
+
+    private static @Nullable Throwable replacedBy(Throwable failure) {
+        try {
+            return failure.getClass().getName().equals("org.springframework.transaction.TransactionSystemException")
+                    ? (Throwable) failure.getClass()
+                            .getMethod("getApplicationException")
+                            .invoke(failure)
+                    : null;
+        } catch (ReflectiveOperationException otherVersion) {
+            return null;
+        }
+    }
+
+    private static Stream<Throwable> causes(@Nullable Throwable failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES);
     }
