@@ -39,6 +39,11 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
         </dependency>
+        <!-- Remains if an application excludes reknit-runtime and reknit-durable. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-policies</artifactId>
+        </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-micrometer</artifactId>

@@ -70,8 +70,9 @@ final class Outcome {
     }
 
     /**
-     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, idempotency, or
-     * state. Problems with rules are logged because a rule is not written beside the code that it affects.
+     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied,
+     * idempotency, failover or state. Problems with rules are logged because a rule is not written beside the code that
+     * it affects.
      */
     private void logIfImportant(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {
@@ -83,7 +84,10 @@ final class Outcome {
             }
         }
         WeaveCode code = problem.code();
-        if (problem.message().startsWith("not applied") || isAlwaysLogged(code) || isAboutSavedState(problem, of)) {
+        if (problem.message().startsWith("not applied")
+                || isAlwaysLogged(code)
+                || isAboutSavedState(problem, of)
+                || isFirstDeferralOfPool(problem, of)) {
             String reason = code == null
                     ? problem.line()
                     : code.with(problem.member(), problem.attribute(), problem.line())
@@ -102,6 +106,19 @@ final class Outcome {
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE;
+    }
+
+    /** The weaver warns of each method of a pool that cannot fail over, and a client may have hundreds. */
+    private static boolean isFirstDeferralOfPool(Problem problem, ClassReport of) {
+        if (problem.code() == WeaveCode.METHOD_DEFERS_WORK
+                && problem.attribute().equals("Redundant")) {
+            for (Problem each : of.problems()) {
+                if (each.code() == problem.code() && each.member().equals(problem.member())) {
+                    return each.equals(problem);
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean isAboutSavedState(Problem problem, ClassReport of) {

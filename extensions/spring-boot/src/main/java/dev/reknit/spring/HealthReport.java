@@ -6,6 +6,7 @@ import dev.reknit.runtime.circuitbreaker.CircuitBreakers;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.MeterType;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.spring.internal.settings.StateArtifacts;
 import dev.reknit.spring.internal.stores.ContextLifecycle;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,11 +42,13 @@ record HealthReport(boolean down, Map<String, Object> details) {
         List<String> cutOff = stores(Catalogue.CLUSTER_QUORUM, value -> value == 0);
         List<String> stopped = stores(Catalogue.CLUSTER_STOPPED, value -> value > 0);
         List<String> unhealthy = stores(Catalogue.CLUSTER_HEALTHY, value -> value == 0);
-        List<String> unavailable = Stores.of(Environment.system()).open().entrySet().stream()
-                .filter(each -> each.getValue().outage() != null)
-                .map(each -> Disclosure.store(each.getKey()))
-                .distinct()
-                .toList();
+        List<String> unavailable = !StateArtifacts.HAS_STORES
+                ? List.of()
+                : Stores.of(Environment.system()).open().entrySet().stream()
+                        .filter(each -> each.getValue().outage() != null)
+                        .map(each -> Disclosure.store(each.getKey()))
+                        .distinct()
+                        .toList();
         boolean down = !unavailable.isEmpty()
                 || !ended.isEmpty()
                 || !cutOff.isEmpty()

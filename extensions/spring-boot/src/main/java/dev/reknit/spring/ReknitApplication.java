@@ -16,6 +16,7 @@ import dev.reknit.spring.internal.resilience4j.Resilience4jSettings;
 import dev.reknit.spring.internal.settings.HttpSettings;
 import dev.reknit.spring.internal.settings.RuntimeKeys;
 import dev.reknit.spring.internal.settings.SpringSettings;
+import dev.reknit.spring.internal.settings.StateArtifacts;
 import dev.reknit.spring.internal.stores.ContextLifecycle;
 import dev.reknit.spring.internal.stores.TestStores;
 import java.util.ArrayDeque;
@@ -76,6 +77,7 @@ public final class ReknitApplication
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        StateArtifacts.check(context);
         testStores = beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
         if (testStores != null || beans.containsBeanDefinition(WeavingCheck.BEAN)) {
             lifecycle = new ContextLifecycle(context, testStores, this::activate);

@@ -1,6 +1,10 @@
 package dev.reknit.spring;
 
 import dev.reknit.reactor.Publishers;
+import dev.reknit.runtime.Environment;
+import dev.reknit.spring.internal.http.HttpServers;
+import dev.reknit.spring.internal.settings.CloudKeys;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -34,7 +38,13 @@ public class ReknitCloudAutoConfiguration {
     @Fallback
     @ConditionalOnMissingBean(CircuitBreakerFactory.class)
     ReknitCircuitBreakerFactory reknitCircuitBreakerFactory(
-            ObjectProvider<Customizer<ReknitCircuitBreakerFactory>> customizers) {
+            ObjectProvider<Customizer<ReknitCircuitBreakerFactory>> customizers, BeanFactory beans) {
+        if (beans.containsBean("circuitBreakerFeignTargeter")
+                && customizers.stream().findAny().isEmpty()
+                && !CloudGuards.followsResilience4j()
+                && HttpServers.inForce().stream().noneMatch(CloudKeys::configuresBreakers)) {
+            Environment.system().publish(SpringCode.SPRING_FEIGN_DEFAULT_BREAKER.with());
+        }
         return customized(new ReknitCircuitBreakerFactory(), customizers);
     }
 

@@ -102,7 +102,13 @@ public enum SpringCode implements Condition {
             WARN,
             "retry not sent, the filters of a WebClient have produced another request",
             "server part",
-            "register a ThreadLocalAccessor for what they read, or list the part in reknit.http.renewed-headers");
+            "register a ThreadLocalAccessor for what they read, or list the part in reknit.http.renewed-headers"),
+    SPRING_FEIGN_DEFAULT_BREAKER(
+            "config",
+            WARN,
+            "Feign clients have a circuit breaker without settings, which wraps their exceptions and counts even a 404",
+            "",
+            "set spring.cloud.openfeign.circuitbreaker.enabled to false, or configure it under reknit.cloud");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

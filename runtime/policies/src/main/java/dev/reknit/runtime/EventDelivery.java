@@ -9,6 +9,7 @@ import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Slf4jListener;
 import dev.reknit.runtime.internal.DebugLog;
+import dev.reknit.runtime.internal.IntegratedCall;
 import dev.reknit.runtime.internal.StackReserve;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,6 +178,7 @@ final class EventDelivery {
         // The cause is the listener that this thread is in, or else the one that made the call.
         ListenerFrame cause = current == null && run != null ? run.causedBy() : current;
         Occurrence occurrence = null;
+        IntegratedCall integration = run == null ? null : run.integration();
         for (int i = 0; i < all.size(); i++) {
             Listener each = all.get(i);
             if (ListenerFrame.contains(cause, each) || !wants(each, event.getClass())) {
@@ -187,6 +189,8 @@ final class EventDelivery {
                 if (each instanceof OccurrenceListener timed) {
                     occurrence = occurrence != null ? occurrence : occurrence(event, failure, run);
                     timed.on(occurrence);
+                } else if (integration != null && each instanceof Slf4jListener log) {
+                    log.on(event, integration.describe());
                 } else {
                     each.on(event);
                 }

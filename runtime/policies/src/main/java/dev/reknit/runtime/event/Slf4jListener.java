@@ -79,6 +79,12 @@ public final class Slf4jListener implements Listener {
 
     @Override
     public void on(Event event) {
+        on(event, "");
+    }
+
+    /** Logs an event with the request of its call, unless that is empty. */
+    @Internal
+    public void on(Event event, String request) {
         Logger logger = logger(event.topic());
         if (!isEnabled(logger, event.severity())) {
             if (dropsAll(logger)) {
@@ -88,7 +94,7 @@ public final class Slf4jListener implements Listener {
         }
         long suppressed = takeFromBudget(event);
         if (suppressed >= 0) {
-            write(logger, event, suppressed);
+            write(logger, event, request, suppressed);
         }
     }
 
@@ -156,7 +162,7 @@ public final class Slf4jListener implements Listener {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
     }
 
-    private void write(Logger logger, Event event, long suppressed) {
+    private void write(Logger logger, Event event, String request, long suppressed) {
         Severity severity = event.severity();
         StringBuilder line = new StringBuilder(event.message());
         StructuredLine structured =
@@ -176,6 +182,9 @@ public final class Slf4jListener implements Listener {
             }
         };
         Events.fields(event, fields);
+        if (!request.isEmpty()) {
+            fields.put("request", request);
+        }
         if (suppressed > 0) {
             fields.put("suppressed", suppressed);
         }

@@ -12,7 +12,11 @@ import java.util.function.ToLongFunction;
  * The part of a {@code callTimeout} that the wait for a permit leaves to the attempt. Without it, all attempts of an
  * overload begin too late. It also rejects calls whose attempts would be quick enough, so it is <i>enforced</i> only
  * after an attempt that began within it has timed out, and until no call was rejected for one {@code callTimeout}.
- * There is one for each method, and each key of the limit has its own enforcement. Thread-safe.
+ *
+ * <p>Its size follows the measured duration of attempts, since a larger reserve would reject calls without need, and so
+ * keep itself enforced. An attempt that times out although it had that time is a lost request, and no overload.
+ *
+ * <p>There is one for each method, and each key of the limit has its own enforcement. Thread-safe.
  */
 final class AttemptReserve {
     private final ToLongFunction<Run> nanosBefore;
@@ -23,6 +27,9 @@ final class AttemptReserve {
     /** When the enforcement was last begun or renewed, by the hash of the key, which retains no object. */
     private final Map<Integer, Long> enforcedAt = new ConcurrentHashMap<>();
 
+    /** The time that an attempt is expected to need; 0 before the first outcome. A race only loses one measurement. */
+    private volatile long neededNanos;
+
     @SuppressWarnings("unchecked") // The names of the options determine their types.
     AttemptReserve(Map<String, Object> options, CallScope scope) {
         this.scope = scope;
@@ -31,7 +38,7 @@ final class AttemptReserve {
         callNanos = (Long) Objects.requireNonNull(options.get(RetryLinks.CALL_NANOS));
     }
 
-    /** Returns the time until the reserve of a call begins; {@code Long.MAX_VALUE} if its wait is not limited. */
+    /** Returns the time until the largest reserve begins; {@code Long.MAX_VALUE} if its wait is not limited. */
     long nanosBefore(Run run) {
         return nanosBefore.applyAsLong(run);
     }
@@ -39,10 +46,32 @@ final class AttemptReserve {
     /** Returns how long a call may wait for its permit. */
     long waitLimitNanos(Run run, long now) {
         long before = nanosBefore(run);
-        return before == Long.MAX_VALUE || isEnforced(run, now) ? before : callNanosLeft.applyAsLong(run);
+        if (before == Long.MAX_VALUE) {
+            return before;
+        }
+        long left = callNanosLeft.applyAsLong(run);
+        return isEnforced(run, now) ? Math.max(before, left - neededNanos - neededNanos / 2) : left;
     }
 
-    void enforce(Run run, long now) {
+    /** Follows a slower answer at once, and faster ones gradually. */
+    void noteAnswer(long nanos) {
+        long needed = neededNanos;
+        neededNanos = Math.max(Math.max(1, nanos), needed - needed / 8);
+    }
+
+    /**
+     * Records that a late attempt has timed out after the given time. The expectation doubles in any case, because the
+     * callee may have become slower.
+     */
+    void noteTimeout(Run run, long nanos, long now) {
+        long needed = neededNanos;
+        neededNanos = needed == 0 ? callNanos : Math.max(callNanos / 64, 2 * Math.min(needed, callNanos / 2));
+        if (needed == 0 || nanos < needed) {
+            enforce(run, now);
+        }
+    }
+
+    private void enforce(Run run, long now) {
         enforcedAt.values().removeIf(since -> now - since >= callNanos);
         enforcedAt.put(keyHash(run), now);
     }

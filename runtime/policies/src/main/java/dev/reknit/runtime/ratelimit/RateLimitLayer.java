@@ -32,6 +32,11 @@ final class RateLimitLayer implements Layer {
     private long requestedAt;
     private long nanosBeforeReserve;
 
+    /** Whether this layer has admitted an attempt, and when. One from the fast path is not measured. */
+    private boolean isAdmitted;
+
+    private long admittedAt;
+
     /** Whether the current attempt got its permit within the {@link AttemptReserve}. */
     private boolean isLate;
 
@@ -71,8 +76,10 @@ final class RateLimitLayer implements Layer {
     private void admitOrReject(long outcome) {
         AttemptReserve reserve = policy.attemptReserve;
         if (reserve != null) {
-            isLate = outcome == Limit.TAKEN && now() - requestedAt > nanosBeforeReserve;
-            if (outcome != Limit.TAKEN) {
+            isAdmitted = outcome == Limit.TAKEN;
+            admittedAt = now();
+            isLate = isAdmitted && admittedAt - requestedAt > nanosBeforeReserve;
+            if (!isAdmitted) {
                 reserve.noteRejection(run, now());
             }
         }
@@ -161,8 +168,11 @@ final class RateLimitLayer implements Layer {
 
     @Override
     public long after() {
-        if (isLate && policy.attemptReserve != null && run.failure() instanceof TimeoutException) {
-            policy.attemptReserve.enforce(run, now());
+        AttemptReserve reserve = policy.attemptReserve;
+        if (reserve != null && isLate && run.failure() instanceof TimeoutException) {
+            reserve.noteTimeout(run, now() - admittedAt, now());
+        } else if (reserve != null && isAdmitted && run.failure() == null) {
+            reserve.noteAnswer(now() - admittedAt);
         }
         policy.ended(run);
         return PASS;

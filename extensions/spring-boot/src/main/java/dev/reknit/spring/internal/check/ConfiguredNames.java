@@ -35,7 +35,6 @@ public final class ConfiguredNames {
     private final List<Setting> settings;
     private final ApplicationClasses classes;
     private final @Nullable ClassLoader loader;
-    private final Stores stores = Stores.of(Environment.system());
 
     public ConfiguredNames(List<Setting> settings, ConfigurableApplicationContext context) {
         this.settings = settings;
@@ -49,6 +48,7 @@ public final class ConfiguredNames {
      */
     public void startStores() {
         names(STORE).forEach((name, setting) -> {
+            Stores stores = Stores.of(Environment.system());
             Optional<String> used = Stream.concat(Stream.of(Stores.DEFAULT), stores.open().keySet().stream())
                     .filter(each -> RuntimeKeys.uniform(each).equals(RuntimeKeys.uniform(name)))
                     .findFirst()
@@ -63,6 +63,7 @@ public final class ConfiguredNames {
     }
 
     private void start(String name) {
+        Stores stores = Stores.of(Environment.system());
         StoreSettings store = stores.settings(name, loader);
         // Without a location, the application may be going to bind a store of its own.
         boolean located = !store.text("type", store.text("folder", "")).isEmpty();

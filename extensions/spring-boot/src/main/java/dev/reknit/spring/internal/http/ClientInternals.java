@@ -22,7 +22,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Reads what Spring's clients do not expose: their timeouts, their own retries, and the means to abort a request. It
- * changes no field. A field that does not exist reads as null, so an unknown client is merely interrupted.
+ * also writes the fields in which the guard is out of the application's sight. A field that does not exist reads as null, so an unknown client is merely interrupted.
  */
 public final class ClientInternals {
     /** Apache's classic client has this socket timeout unless the application sets one. */
@@ -37,6 +37,8 @@ public final class ClientInternals {
     private static final Map<String, Set<String>> EXPECTED = Stream.of(
                     "org.springframework.web.client.DefaultRestClientBuilder requestFactory interceptors",
                     "org.springframework.web.reactive.function.client.DefaultWebClientBuilder connector",
+                    "org.springframework.web.reactive.function.client.DefaultWebClient filterFunctions",
+                    SPRING + "InterceptingClientHttpRequest requestFactory interceptors",
                     SPRING + "JdkClientHttpRequestFactory readTimeout",
                     SPRING + "SimpleClientHttpRequestFactory readTimeout",
                     SPRING + "ReactorClientHttpRequestFactory httpClient readTimeout",
@@ -74,8 +76,7 @@ public final class ClientInternals {
      * @return nanoseconds; 0 for none
      */
     static long inspect(@Nullable Object owner) {
-        Object client = Objects.requireNonNullElse(
-                read(owner, "httpClient"), Objects.requireNonNullElse(read(owner, "client"), ""));
+        Object client = client(owner);
         for (Object step = read(client, "execChain"); step != null; step = read(step, "next")) {
             Object handler = read(step, "handler");
             if (handler != null && handler.getClass().getName().endsWith("HttpRequestRetryExec")) {
@@ -84,6 +85,17 @@ public final class ClientInternals {
                                 client.getClass().getName()));
             }
         }
+        return timeoutNanos(owner);
+    }
+
+    private static Object client(@Nullable Object owner) {
+        return Objects.requireNonNullElse(
+                read(owner, "httpClient"), Objects.requireNonNullElse(read(owner, "client"), ""));
+    }
+
+    /** Returns the read timeout of a request factory or connector; 0 for none. */
+    static long timeoutNanos(@Nullable Object owner) {
+        Object client = client(owner);
         Object pool = Objects.requireNonNullElse(
                 read(client, "connManager"), Objects.requireNonNullElse(read(client, "manager"), ""));
         long ofSocket = nanos(read(resolve(pool, "socketConfigResolver"), "soTimeout"));
@@ -165,14 +177,30 @@ public final class ClientInternals {
     public static @Nullable Object read(@Nullable Object owner, String name) {
         Field field = owner == null ? null : ReflectionUtils.findField(owner.getClass(), name);
         if (owner != null && field == null) {
-            Set<String> expected = EXPECTED.get(owner.getClass().getName());
-            if (expected != null && expected.remove(name)) {
-                Environment.current()
-                        .publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(
-                                owner.getClass().getName(), name));
-            }
+            reportUnsupported(owner, name);
         }
         return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, owner) : null;
+    }
+
+    /** Sets a field, which may be final. Returns false if it does not exist, or the JVM forbids the change. */
+    static boolean write(Object owner, String name, Object value) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.trySetAccessible();
+            field.set(owner, value);
+            return true;
+        } catch (ReflectiveOperationException impossible) {
+            reportUnsupported(owner, name);
+            return false;
+        }
+    }
+
+    private static void reportUnsupported(Object owner, String field) {
+        String type = owner.getClass().getName();
+        Set<String> expected = EXPECTED.get(type);
+        if (expected != null && expected.remove(field)) {
+            Environment.current().publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(type, field));
+        }
     }
 
     /** Calls the public method that has a name and the number of parameters; returns null if there is none. */

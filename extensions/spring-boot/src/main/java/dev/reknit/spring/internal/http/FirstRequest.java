@@ -17,36 +17,69 @@ import org.springframework.web.reactive.function.client.ClientRequest;
  * @param hasReplacedBody whether a filter has replaced the body, which cannot be compared before it is sent
  */
 record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
-    /** The request attribute with the host and port that a load balancer has replaced. */
+    /** The attribute with the request as it was before a load balancer has selected its host. */
     private static final String SERVICE = FirstRequest.class.getName() + ".service";
 
-    /** Notes the server of a request that is about to pass a load balancer. */
+    /** Notes a request that is about to pass a load balancer. */
     static ClientRequest withService(ClientRequest request) {
-        return ClientRequest.from(request).attribute(SERVICE, server(request)).build();
+        return ClientRequest.from(request)
+                .attribute(SERVICE, unbalanced(request))
+                .build();
     }
 
     /**
      * Adds the headers and cookies that a retry lacks, if it has the same server, method and path. Otherwise, either
-     * request may be a filter's own, such as one for a token.
+     * request may be a filter's own, such as one for a token. Another instance of a service gets only what the request
+     * had before the load balancer, since anything else may be a credential for the first host.
      *
      * @param renewed the headers that do not depend on the thread, so that a filter omits them on purpose
      */
     ClientRequest complete(ClientRequest retry, Set<String> renewed) {
-        if (!server(retry).equals(server(request))
-                || !retry.method().equals(request.method())
-                || !Objects.equals(retry.url().getRawPath(), request.url().getRawPath())) {
+        if (!isRepeatedBy(retry)) {
             return retry;
         }
+        ClientRequest portable = hasSameHost(retry) ? request : unbalanced(request);
         ClientRequest.Builder completed = ClientRequest.from(retry);
         request.headers().forEach((name, values) -> {
-            if (!renewed.contains(name)) {
+            if (!renewed.contains(name) && values.equals(portable.headers().getOrEmpty(name))) {
                 completed.headers(headers -> headers.putIfAbsent(name, values));
             }
         });
-        if (!renewed.contains(HttpHeaders.COOKIE)) {
-            completed.cookies(cookies -> request.cookies().forEach(cookies::putIfAbsent));
-        }
+        request.cookies().forEach((name, values) -> {
+            if (!renewed.contains(HttpHeaders.COOKIE)
+                    && values.equals(portable.cookies().get(name))) {
+                completed.cookies(cookies -> cookies.putIfAbsent(name, values));
+            }
+        });
         return completed.build();
+    }
+
+    /** Returns the name of a header that a completed retry still lacks; null if there is none. */
+    @Nullable
+    String missing(ClientRequest retry, Set<String> renewed) {
+        Set<String> names = GuardedRequestFactory.copy(request.headers()).keySet();
+        boolean hasCookies =
+                retry.cookies().keySet().containsAll(request.cookies().keySet());
+        return Stream.concat(
+                        names.stream().filter(each -> retry.headers().getFirst(each) == null),
+                        hasCookies ? Stream.empty() : Stream.of(HttpHeaders.COOKIE))
+                .filter(each -> !renewed.contains(each) && isRepeatedBy(retry) && !hasSameHost(retry))
+                .findFirst()
+                .orElse(null);
+    }
+
+    boolean isBalanced() {
+        return request.attributes().containsKey(SERVICE);
+    }
+
+    boolean hasSameHost(ClientRequest retry) {
+        return Objects.equals(retry.url().getRawAuthority(), request.url().getRawAuthority());
+    }
+
+    private boolean isRepeatedBy(ClientRequest retry) {
+        return server(retry).equals(server(request))
+                && retry.method().equals(request.method())
+                && Objects.equals(retry.url().getRawPath(), request.url().getRawPath());
     }
 
     /**
@@ -77,6 +110,10 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
     }
 
     private static Object server(ClientRequest request) {
-        return request.attribute(SERVICE).orElse(String.valueOf(request.url().getRawAuthority()));
+        return String.valueOf(unbalanced(request).url().getRawAuthority());
+    }
+
+    private static ClientRequest unbalanced(ClientRequest request) {
+        return request.attributes().get(SERVICE) instanceof ClientRequest original ? original : request;
     }
 }

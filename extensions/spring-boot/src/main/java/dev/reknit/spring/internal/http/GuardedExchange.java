@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.spring.SpringCode;
 import dev.reknit.spring.internal.settings.HttpSettings;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,6 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
+import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.core.io.buffer.DefaultDataBufferFactory;
+import org.springframework.http.client.reactive.ClientHttpRequest;
+import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
@@ -36,6 +41,9 @@ import reactor.util.context.ContextView;
 final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>> {
     private static final String ON_DROPPED = "reactor.onErrorDropped.local";
 
+    private static final String DIFFERS = "the filters may not produce the same request on another thread";
+    private static final String READ_ONCE = "the request body may not be readable twice";
+
     /** How long an unwanted body is read to keep its connection, which is closed after that. */
     private static final Duration DRAIN = Duration.ofSeconds(1);
 
@@ -47,7 +55,10 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     private final Environment environment = Environment.current();
     private volatile @Nullable Pass latest;
     private volatile @Nullable FirstRequest first;
-    private volatile boolean withheld;
+
+    /** The pass of {@link HttpCall#isUncertain the uncertain attempt}, once it is discarded. */
+    private volatile @Nullable Pass uncertain;
+
     private volatile boolean ended;
 
     GuardedExchange(HttpCall call, ClientRequest request, ExchangeFunction next, ContextView context) {
@@ -101,8 +112,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     @Override
     public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
         Pass pass = latest;
-        if (compares && (withheld || pass == null || pass.sent.get() != 1)) {
-            return "the filters may not produce the same request on another thread";
+        if (compares && (pass == null || pass.sent.get() != 1)) {
+            return DIFFERS;
         }
         if (pass != null && failure != null) {
             pass.judged = failure; // That of a timeout is not the attempt's own.
@@ -112,12 +123,12 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
 
     @Override
     public CompletableFuture<Object> make() {
-        Throwable before = call.thrown();
-        Pass pass = new Pass(latest);
+        Pass before = latest;
+        Pass pass = new Pass(before);
         latest = pass;
-        if (body.isSpent()) {
+        if (before != null && body.isSpent()) {
             // The body's source had not delivered when the last attempt ended, and may not do so twice.
-            pass.report(pass.attempt.failed(before != null ? before : wrap(call.silent(call.guard.timeoutNanos()))));
+            pass.withhold(before, READ_ONCE);
         } else {
             pass.begin();
         }
@@ -149,20 +160,27 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         /** The result or failure that the policies have seen. */
         private volatile Object judged = HttpCall.NO_RESPONSE;
 
+        private volatile @Nullable ClientResponse saved;
         private volatile boolean discarded;
 
         private Pass(@Nullable Pass previous) {
             this.previous = previous;
             ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
-            if (!request.body().equals(BodyInserters.empty())) {
-                PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
-                builder.body(body.inserter(upload, () -> outcome.complete(upload)));
+            if (!request.body().equals(BodyInserters.empty()) && !body.isExposed()) {
+                builder.body(body.forFilters(recording(body)));
             }
             copy = builder.build();
         }
 
+        private BodyInserter<Object, ClientHttpRequest> recording(RecordedBody source) {
+            PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
+            return source.inserter(upload, () -> outcome.complete(upload));
+        }
+
         private void begin() {
-            if (!compares) {
+            FirstRequest original = first;
+            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.isEdited()));
+            if (!mayBeWithheld) {
                 discardPrevious();
             }
             var unused = Mono.defer(() -> next.exchange(copy))
@@ -180,30 +198,60 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         /** Sends a request that has passed all filters, unless it is a retry that may be for another tenant. */
         Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction client) {
             if (sent.getAndIncrement() > 0) {
-                return client.exchange(filtered);
+                return client.exchange(withWatchedBody(filtered));
             }
             boolean replacesBody = !filtered.body().equals(copy.body());
             FirstRequest original = first;
             if (original == null) {
                 first = new FirstRequest(filtered, replacesBody);
-                return client.exchange(filtered);
+                return client.exchange(withWatchedBody(filtered));
             }
             ClientRequest retry = original.complete(filtered, call.guard.renewedHeaders());
             Pass before = previous;
-            String difference =
-                    before == null ? null : original.difference(retry, replacesBody, call.guard.renewedHeaders());
+            String difference = before == null ? null : difference(original, retry, replacesBody);
             if (before != null && difference != null) {
                 environment.publish(SpringCode.SPRING_RETRY_DIFFERS.with(call.server, difference));
-                withhold(before);
+                withhold(before, DIFFERS);
                 return Mono.never(); // A filter could answer an error with yet another request.
             }
             discardPrevious();
-            return client.exchange(retry);
+            return client.exchange(withWatchedBody(retry));
+        }
+
+        private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
+            if (body.isEdited() && !original.hasSameHost(retry)) {
+                return ":body"; // The added field may be a credential for the first host.
+            }
+            Set<String> renewed = call.guard.renewedHeaders();
+            return compares ? original.difference(retry, replacesBody, renewed) : original.missing(retry, renewed);
+        }
+
+        /** Records an exposed body, and denies retries if a filter sends a body that no recording can reproduce. */
+        private ClientRequest withWatchedBody(ClientRequest filtered) {
+            boolean isReplaced = !filtered.body().equals(copy.body());
+            if (filtered.body().equals(BodyInserters.empty()) || (!isReplaced && !body.isExposed())) {
+                return filtered;
+            }
+            ClientRequest.Builder watched = ClientRequest.from(filtered);
+            if (!isReplaced) {
+                return watched.body(recording(body)).build();
+            }
+            RecordedBody replacement = new RecordedBody(filtered.body());
+            if (body.isExposed()) {
+                call.denyRetries(READ_ONCE);
+                return watched.body(recording(replacement)).build();
+            }
+            return watched.body(replacement.inserter(new PublisherWatch(call, 0), () -> {
+                        if (!body.isStarted()) { // The stream is the filter's own, and not made of the recorded bytes.
+                            call.denyRetries(READ_ONCE);
+                        }
+                    }))
+                    .build();
         }
 
         /** Ends the call with the outcome of an earlier pass. */
-        private void withhold(Pass before) {
-            withheld = true;
+        private void withhold(Pass before, String reason) {
+            call.denyRetries(reason);
             latest = before;
             before.attempt.restore();
             discard();
@@ -217,11 +265,17 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             Object seen = thrown != null ? attempt.failed(thrown) : response != null ? response : HttpCall.NO_RESPONSE;
             unclaimed.set(seen instanceof ClientResponse open ? open : null);
             Pass before = previous;
+            Pass executed = uncertain;
             if (discarded) {
                 discard();
-            } else if (before != null) {
-                withhold(before); // A filter has failed or answered by itself, perhaps for lack of the tenant.
+            } else if (before != null && compares) {
+                withhold(before, DIFFERS); // A filter has failed or answered by itself, perhaps for lack of the tenant.
+            } else if (executed != null && HttpCall.failsPrecondition(attempt, seen)) {
+                discardPrevious();
+                executed.unclaimed.set(executed.saved);
+                withhold(executed, HttpCall.OWN_CONFLICT);
             } else {
+                discardPrevious();
                 boolean unused = thrown == null ? answered.complete(true) : answered.completeExceptionally(thrown);
                 report(seen instanceof ClientResponse open ? new Unreleased(open) : seen);
             }
@@ -240,7 +294,29 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             Pass before = previous;
             previous = null;
             if (before != null) {
+                if (call.isUncertain(before.attempt)) {
+                    before.save();
+                    uncertain = before;
+                }
                 before.discard();
+            }
+        }
+
+        /** Frees the connection by reading the response into memory. A body that is slow or large is dropped. */
+        private void save() {
+            ClientResponse response = unclaimed.getAndSet(null);
+            if (response != null) {
+                subscription.set(null); // A cancellation would release the body.
+                CompletableFuture<byte[]> content = response.bodyToMono(byte[].class)
+                        .timeout(DRAIN)
+                        .onErrorComplete()
+                        .contextWrite(Context.of(ON_DROPPED, (Consumer<Throwable>) failure -> {}))
+                        .toFuture();
+                saved = response.mutate()
+                        .body(consumed -> Mono.fromFuture(content)
+                                .<DataBuffer>map(DefaultDataBufferFactory.sharedInstance::wrap)
+                                .flux())
+                        .build();
             }
         }
 

@@ -10,12 +10,14 @@ import feign.Capability;
 import feign.Client;
 import feign.Request;
 import feign.Request.Options;
+import feign.RequestTemplate;
 import feign.Response;
 import feign.RetryableException;
 import feign.Retryer;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 
 /** Guards a client of OpenFeign. Its clients ignore interrupts, so their own timeouts end a hang. */
 public record GuardedFeignClient(Client client) implements Client {
@@ -78,8 +80,13 @@ public record GuardedFeignClient(Client client) implements Client {
     public Response execute(Request request, Options options) throws IOException {
         int read = options.readTimeoutMillis() == DEFAULTS.readTimeoutMillis() ? 0 : options.readTimeoutMillis();
         Payload payload = request.length() > ServerGuard.MAX_SMALL_BYTES ? Payload.LARGE : Payload.SMALL;
-        HttpCall call =
-                HttpServers.call(request.httpMethod().name(), request.url(), null, payload, MILLISECONDS.toNanos(read));
+        HttpCall call = HttpServers.call(
+                request.httpMethod().name(),
+                request.url(),
+                () -> declaredPath(request),
+                null,
+                payload,
+                MILLISECONDS.toNanos(read));
         if (call == null) {
             return client.execute(request, options);
         }
@@ -100,6 +107,7 @@ public record GuardedFeignClient(Client client) implements Client {
                         attempt.observed(response);
                         return response;
                     },
+                    response -> copy(response, request),
                     cause -> new IOException(cause.getMessage(), cause));
         } catch (IOException failure) {
             boolean byGuard = limited.readTimeoutMillis() != options.readTimeoutMillis()
@@ -109,6 +117,22 @@ public record GuardedFeignClient(Client client) implements Client {
             }
             throw failure;
         }
+    }
+
+    private static String declaredPath(Request request) {
+        RequestTemplate resolved = request.requestTemplate();
+        return resolved == null || resolved.methodMetadata() == null
+                ? ""
+                : resolved.methodMetadata().template().path();
+    }
+
+    /** Reading a body may delay the retry, so that is done only for a request with a standard condition. */
+    private static Response copy(Response response, Request request) {
+        boolean reads = response.body() != null
+                && request.headers().keySet().stream().anyMatch(each -> StringUtils.startsWithIgnoreCase(each, "If-"));
+        return response.toBuilder()
+                .body(reads ? HttpCall.errorBody(response.body()::asInputStream) : new byte[0])
+                .build();
     }
 
     private static boolean isUnsent(@Nullable Throwable failure) {

@@ -2,6 +2,8 @@ package dev.reknit.spring.internal.http;
 
 import dev.reknit.spring.ReknitHttp;
 import dev.reknit.spring.internal.http.ServerGuard.Payload;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +19,12 @@ import org.springframework.web.reactive.function.client.WebClientRequestExceptio
 import reactor.core.publisher.Mono;
 
 /**
- * Guards a {@code WebClient}. This filter is the first, and makes the attempts. It absorbs the filters that Spring
- * appends to it, also after {@code mutate()}, and so sees each request after all of them. If the application has put
- * another filter first, {@link #LAST} stands in for that.
+ * Guards a {@code WebClient}. This filter is the first, and makes the attempts. It absorbs the filters that are
+ * appended to it, and so sees each request after all of them.
+ *
+ * <p>It is not in the builder's list, which {@code mutate()} shows. A default request, which every derived client
+ * inherits, installs it in the client on first use. Only where that is impossible does it join the list; if the
+ * application then puts another filter first, {@link #LAST} sees the requests in its place.
  *
  * @param clientNanos the connector's own read timeout; 0 for none
  * @param later the absorbed filters; null for none
@@ -35,6 +40,15 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
             "org.springframework.cloud.client.loadbalancer.reactive.DeferringLoadBalancerExchangeFilterFunction",
             "org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchangeFilterFunction");
 
+    private static final String URI_TEMPLATE = WebClient.class.getName() + ".uriTemplate";
+
+    private static final boolean CAN_INSTALL = install(
+            WebClient.builder()
+                    .exchangeFunction(request -> Mono.empty())
+                    .build()
+                    .get(),
+            0);
+
     /** Guards a builder that is otherwise complete. */
     public static WebClient.Builder guard(WebClient.Builder builder) {
         Object connector = ClientInternals.read(builder, "connector");
@@ -45,11 +59,34 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
             builder.clientConnector(new ReleasingConnector(netty));
         }
         ClientReport.built("WebClient", () -> clientNanos);
-        return builder.filters(filters -> {
-            filters.removeIf(each -> each instanceof GuardedFilter || each == LAST);
-            filters.add(0, new GuardedFilter(clientNanos, null));
-            filters.add(LAST);
-        });
+        return CAN_INSTALL
+                ? builder.defaultRequest(request -> install(request, clientNanos))
+                : builder.filters(filters -> surround(filters, clientNanos));
+    }
+
+    /** Guards the client of a request, and returns whether that was possible. A race only repeats the work. */
+    private static boolean install(Object request, long clientNanos) {
+        Object client = ClientInternals.read(request, "this$0");
+        if (ClientInternals.read(client, "filterFunctions") instanceof GuardedFilter present
+                && present.clientNanos >= clientNanos) {
+            return true;
+        }
+        if (!(client instanceof WebClient web)) {
+            return false;
+        }
+        List<ExchangeFilterFunction> filters = new ArrayList<>();
+        web.mutate().filters(filters::addAll);
+        surround(filters, clientNanos);
+        return ClientInternals.write(
+                web,
+                "filterFunctions",
+                filters.stream().reduce(ExchangeFilterFunction::andThen).orElseThrow());
+    }
+
+    private static void surround(List<ExchangeFilterFunction> filters, long clientNanos) {
+        filters.removeIf(each -> each instanceof GuardedFilter || each == LAST);
+        filters.add(0, new GuardedFilter(clientNanos, null));
+        filters.add(LAST);
     }
 
     @Override
@@ -78,7 +115,12 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
         return Mono.deferContextual(context -> {
             Object declared = request.attributes().get(ReknitHttp.IDEMPOTENT);
             HttpCall call = HttpServers.call(
-                    request.method().name(), request.url().toString(), declared, Payload.SMALL, clientNanos);
+                    request.method().name(),
+                    request.url().toString(),
+                    () -> HttpCall.templatePath(request.attributes().get(URI_TEMPLATE)),
+                    declared,
+                    Payload.SMALL,
+                    clientNanos);
             return call == null ? rest.exchange(request) : new GuardedExchange(call, request, rest, context).start();
         });
     }

@@ -33,6 +33,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
     private @Nullable ClientHttpRequest wrapper;
     private @Nullable Body body;
     private @Nullable FastByteArrayOutputStream written;
+    private boolean wasSent;
 
     GuardedRequest(GuardedRequestFactory factory, URI uri, HttpMethod method) {
         this.factory = factory;
@@ -124,7 +125,11 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         boolean upload = call.guard.isUpload();
         long nanos = upload ? call.guard.streamNanos() : left == Watch.NEVER ? 0 : left + GRACE_NANOS;
         IdleWatch watch = new IdleWatch(call, nanos, abort != null ? abort : () -> {});
-        write(request, upload && body != null ? watched(body, watch, ClientInternals.chunkBytes(request)) : body);
+        long required = wasSent ? getHeaders().getContentLength() : 0;
+        wasSent = true;
+        write(
+                request,
+                upload && body != null ? watched(body, watch, ClientInternals.chunkBytes(request), required) : body);
         try {
             WatchedResponse response = watch.await(() -> {
                 ClientHttpResponse received = request.execute();
@@ -157,12 +162,22 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         return request;
     }
 
-    /** Returns a body that reports its progress. The time that its source takes is no silence of the server. */
-    private static Body watched(Body body, IdleWatch watch, int chunk) {
+    /**
+     * Returns a body that reports its progress. The time that its source takes is no silence of the server.
+     *
+     * @param required the bytes for which the server would wait. Spring calls a resource repeatable even if it returns
+     *     the same stream each time
+     */
+    private static Body watched(Body body, IdleWatch watch, int chunk, long required) {
         Body watched = target -> {
             watch.waiting(false);
             try {
-                body.writeTo(new WatchedOutput(target, watch, chunk));
+                WatchedOutput output = new WatchedOutput(target, watch, chunk);
+                body.writeTo(output);
+                if (output.count < required) {
+                    throw new IOException("The request body had " + output.count + " of " + required
+                            + " bytes in a retry; send a stream that can be read only once as an InputStreamResource");
+                }
             } finally {
                 watch.waiting(true);
             }
@@ -187,6 +202,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
     private static final class WatchedOutput extends FilterOutputStream {
         private final IdleWatch watch;
         private final int chunk;
+        private long count;
 
         WatchedOutput(OutputStream target, IdleWatch watch, int chunk) {
             super(target);
@@ -201,6 +217,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
+            count += length;
             for (long done = 0; done < length; done += chunk) {
                 watch.waiting(true);
                 out.write(bytes, offset + (int) done, (int) Math.min(chunk, length - done));

@@ -3,6 +3,8 @@ package dev.reknit.spring.internal.http;
 import dev.reknit.runtime.Environment;
 import dev.reknit.spring.ReknitHttp;
 import dev.reknit.spring.internal.http.ServerGuard.Payload;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -21,20 +23,25 @@ import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.observation.ClientRequestObservationContext;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
 /**
  * Guards a blocking client. Spring buffers all request bodies of a client that has an interceptor, so the factory
- * guards a client without one. If there are interceptors, this object also becomes the first of them, and makes the
- * attempts from there; as the factory, it then only ends hangs and records the outcomes.
+ * guards a client without one. If there are interceptors, this object also precedes them in each request, and makes
+ * the attempts from there; as the factory, it then only ends hangs and records the outcomes.
  */
 public final class GuardedRequestFactory extends AbstractClientHttpRequestFactoryWrapper
         implements ClientHttpRequestInterceptor {
     private static final String OF_MOCK_SERVER =
             "org.springframework.test.web.client.MockRestServiceServer$MockClientHttpRequestFactory";
 
-    final long clientNanos;
+    private static final String URI_TEMPLATE = RestClient.class.getName() + ".uriTemplate";
+
+    volatile long clientNanos;
+    private final ClientHttpRequestFactory innermost;
     private final boolean mocked;
 
     private GuardedRequestFactory(ClientHttpRequestFactory factory) {
@@ -43,12 +50,17 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
         while (client instanceof AbstractClientHttpRequestFactoryWrapper wrapper) {
             client = wrapper.getDelegate();
         }
+        innermost = client;
         clientNanos = ClientInternals.inspect(client);
-        mocked = client.getClass().getName().equals(OF_MOCK_SERVER);
+        mocked = ClassUtils.getUserClass(client).getName().equals(OF_MOCK_SERVER);
     }
 
     static GuardedRequestFactory of(ClientHttpRequestFactory factory) {
-        return factory instanceof GuardedRequestFactory guarded ? guarded : new GuardedRequestFactory(factory);
+        return Objects.requireNonNullElseGet(FactoryProxy.guardOf(factory), () -> new GuardedRequestFactory(factory));
+    }
+
+    void readTimeoutAgain() {
+        clientNanos = ClientInternals.timeoutNanos(innermost);
     }
 
     /** Guards a builder that is otherwise complete. */
@@ -57,17 +69,19 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
         GuardedRequestFactory guarded = of((ClientHttpRequestFactory) Objects.requireNonNull(
                 factory != null ? factory : ClientInternals.read(builder.build(), "clientRequestFactory"),
                 "this version of RestClient cannot be guarded; upgrade Reknit, or set reknit.http.enabled=false"));
-        if (ClientInternals.read(builder, "interceptors") != null) {
-            builder.requestInterceptors(guarded::precede);
-        }
+        boolean intercepts = ClientInternals.read(builder, "interceptors") != null;
         ClientReport.built("RestClient", () -> guarded.clientNanos);
-        return builder.requestFactory(guarded).requestInitializer(GuardedRequest::link);
+        return builder.requestFactory(guarded).requestInitializer(intercepts ? guarded::precede : GuardedRequest::link);
     }
 
-    /** Makes this object the first of the interceptors. */
-    void precede(List<ClientHttpRequestInterceptor> interceptors) {
-        interceptors.removeIf(each -> each instanceof GuardedRequestFactory || each instanceof GuardedTemplate.Head);
-        interceptors.add(0, this);
+    /** Gives a request a list of interceptors of its own, which begins with this object. */
+    void precede(ClientHttpRequest request) {
+        if (ClientInternals.read(request, "interceptors") instanceof List<?> shared) {
+            List<Object> own = new ArrayList<>(shared);
+            own.removeIf(GuardedRequestFactory.class::isInstance);
+            own.add(0, this);
+            ClientInternals.write(request, "interceptors", own);
+        }
     }
 
     @Override
@@ -124,11 +138,28 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
         }
         Object declared = request.getAttributes().get(ReknitHttp.IDEMPOTENT);
         return HttpServers.call(
-                request.getMethod().name(), request.getURI().toString(), declared, payload, clientNanos);
+                request.getMethod().name(),
+                request.getURI().toString(),
+                () -> uriTemplate(request),
+                declared,
+                payload,
+                clientNanos);
+    }
+
+    /** A {@code RestTemplate} passes the template only to its observation, which is current in every registry. */
+    private static String uriTemplate(HttpRequest request) {
+        Observation current = ObservationRegistry.create().getCurrentObservation();
+        return HttpCall.templatePath(
+                current != null
+                                && current.getContext() instanceof ClientRequestObservationContext context
+                                && context.getCarrier() != null
+                                && context.getCarrier().getURI().equals(request.getURI())
+                        ? context.getUriTemplate()
+                        : request.getAttributes().get(URI_TEMPLATE));
     }
 
     static ClientHttpResponse make(HttpCall call, HttpCall.Sender<ClientHttpResponse> sender) throws IOException {
-        return call.make(sender, cause -> (ResourceAccessException) new ResourceAccessException(
+        return call.make(sender, SavedResponse::of, cause -> (ResourceAccessException) new ResourceAccessException(
                         "I/O error on " + call.method + " request for \"" + call.server + "\": " + cause.getMessage())
                 .initCause(cause));
     }

@@ -10,13 +10,16 @@ import dev.reknit.runtime.client.HttpMessages;
 import dev.reknit.runtime.internal.IntegratedCall;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.spring.internal.advice.AdviceChain;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.io.InputStreamSource;
 
 /**
  * One request of the application, with all its attempts. The policies see what the server did, and the application
@@ -29,13 +32,20 @@ final class HttpCall {
     /** The result of an attempt that says nothing about the server. */
     static final Object NO_RESPONSE = new Object();
 
+    /** Why the caller gets an earlier outcome than the last. After a 412, it would apply its change once more. */
+    static final String OWN_CONFLICT = "the retry got 412, perhaps because an earlier attempt was executed";
+
     private static final String EVENT_STREAM = "text/event-stream";
 
     /** Finds the query or user information of a URL, which may be relative. */
     private static final Pattern PRIVATE_URL = Pattern.compile("\\?\\S|://\\S*@");
 
+    /** Finds all parts of a URI template other than its path. */
+    private static final Pattern AROUND_PATH = Pattern.compile("(?s)^[^/?#]*//[^/?#]*|[?#].*");
+
+    private static final int PRECONDITION_FAILED = 412;
     private static final int GATEWAY_TIMEOUT = 504;
-    private static final Set<String> WRITES = Set.of("POST", "PUT", "PATCH", "DELETE");
+    static final Set<String> WRITES = Set.of("POST", "PUT", "PATCH", "DELETE");
 
     /** The exceptions with which clients end a wait. Spring cancels a request of the JDK's client. */
     private static final List<String> TIMEOUTS = List.of(
@@ -56,9 +66,13 @@ final class HttpCall {
     final String method;
     final String server;
     private final RetryThrottle throttle;
+    private final Supplier<String> path;
     private volatile Attempt latest = new Attempt();
+    private volatile @Nullable Attempt uncertain;
+    private volatile @Nullable String denial;
 
-    HttpCall(ServerGuard guard, String method, String server, RetryThrottle throttle) {
+    HttpCall(ServerGuard guard, String method, String server, Supplier<String> path, RetryThrottle throttle) {
+        this.path = path;
         this.throttle = throttle;
         this.guard = guard;
         this.method = method;
@@ -75,15 +89,27 @@ final class HttpCall {
 
         @Override
         public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
+            if (call.denial != null) {
+                return call.denial;
+            }
             boolean timedOut = call.hasTimedOut(failure);
             boolean unsent = verdict.repeat() == Verdict.Repeat.ALWAYS || isCausedBy(failure, POOL_TIMEOUTS);
             if (timedOut && !unsent && call.isUndeclaredWrite()) {
                 return reword("the server may still execute the request, even after a later one;"
                         + " declare @Idempotent if that is safe");
             }
-            return call.guard.isThrottled() && !call.throttle.tryRetry(call.server, timedOut)
-                    ? "retries are paused until the server answers more requests"
-                    : null;
+            if (call.guard.isThrottled() && !call.throttle.tryRetry(call.server, timedOut)) {
+                return "retries are paused until the server answers more requests";
+            }
+            if (!unsent && call.uncertain == null && WRITES.contains(call.method)) {
+                call.uncertain = call.latest;
+            }
+            return null;
+        }
+
+        @Override
+        public String describe() {
+            return (call.method + " " + call.path.get()).strip();
         }
 
         @Override
@@ -101,6 +127,80 @@ final class HttpCall {
         R send(Attempt attempt) throws IOException;
     }
 
+    /** Copies a response into memory. */
+    @FunctionalInterface
+    interface Copier<R> {
+        R copy(R response) throws IOException;
+    }
+
+    /** The attempts of a blocking call. A failed response is closed before its retry, so the uncertain one is copied. */
+    private final class BlockingAttempts<R> extends Attempts<Object> {
+        private final Sender<R> sender;
+        private final Copier<R> copier;
+        private volatile Object result = NO_RESPONSE;
+
+        /** The result or failure of the uncertain attempt, as the policies have seen it. */
+        private volatile @Nullable Object saved;
+
+        BlockingAttempts(Sender<R> sender, Copier<R> copier) {
+            super(HttpCall.this);
+            this.sender = sender;
+            this.copier = copier;
+        }
+
+        @Override
+        public Object make() throws IOException {
+            Attempt attempt = begin();
+            Object seen = attempt(attempt, sender);
+            Attempt executed = uncertain;
+            Object earlier = saved;
+            if (executed == null || earlier == null || !failsPrecondition(attempt, seen)) {
+                result = seen;
+                return seen;
+            }
+            close(seen);
+            executed.restore();
+            denyRetries(OWN_CONFLICT);
+            if (earlier instanceof IOException failure) {
+                throw failure;
+            }
+            if (earlier instanceof RuntimeException failure) {
+                throw failure;
+            }
+            return earlier;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // An attempt without an exception has returned a response.
+        public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
+            String objection = super.requestRetry(verdict, failure);
+            if (saved == null && isUncertain(latest)) {
+                try {
+                    saved = failure != null ? failure : thrown() != null ? result : copier.copy((R) result);
+                } catch (IOException unreadable) {
+                    saved = unreadable;
+                }
+            }
+            return objection;
+        }
+
+        /** Makes the call. If the retry was not made after all, the copy replaces the response that it has consumed. */
+        Object run() throws IOException {
+            Object last = guard.guard().call(server, this);
+            if (isUncertain(latest) && saved instanceof Closeable copy && copy != last) {
+                close(last);
+                return copy;
+            }
+            return last;
+        }
+
+        private static void close(Object response) throws IOException {
+            if (response instanceof Closeable open) {
+                open.close();
+            }
+        }
+    }
+
     /**
      * Makes a blocking call.
      *
@@ -108,15 +208,10 @@ final class HttpCall {
      */
     @SuppressWarnings("unchecked") // Any other result comes with an exception.
     <R extends AutoCloseable, X extends Exception> R make(
-            Sender<R> sender, Function<FaultToleranceException, X> wrapper) throws IOException, X {
+            Sender<R> sender, Copier<R> copier, Function<FaultToleranceException, X> wrapper) throws IOException, X {
         Object result = NO_RESPONSE;
         try {
-            result = guard.guard().call(server, new Attempts<Object>(this) {
-                @Override
-                public Object make() throws IOException {
-                    return attempt(sender);
-                }
-            });
+            result = new BlockingAttempts<>(sender, copier).run();
         } catch (IOException | RuntimeException failure) {
             if (!isReported(failure)) {
                 if (failure instanceof FaultToleranceException ofPolicy) {
@@ -141,8 +236,7 @@ final class HttpCall {
         throw (RuntimeException) thrown;
     }
 
-    private Object attempt(Sender<?> sender) throws IOException {
-        Attempt attempt = begin();
+    private static Object attempt(Attempt attempt, Sender<?> sender) throws IOException {
         try {
             return sender.send(attempt);
         } catch (IOException | RuntimeException | Error thrown) {
@@ -160,6 +254,36 @@ final class HttpCall {
         Attempt attempt = new Attempt();
         latest = attempt;
         return attempt;
+    }
+
+    void denyRetries(String reason) {
+        denial = reason;
+    }
+
+    /** Returns whether an attempt is the first of a retried write that the server may have executed. */
+    boolean isUncertain(Attempt attempt) {
+        return attempt.equals(uncertain);
+    }
+
+    /** Returns whether the server has answered an attempt with 412, whatever the interceptors have made of that. */
+    static boolean failsPrecondition(Attempt attempt, Object result) {
+        return HttpMessages.status(attempt.isObserved() ? attempt.response : result) == PRECONDITION_FAILED;
+    }
+
+    /** Reads the beginning of a failed response's body; nothing if that breaks off. */
+    static byte[] errorBody(InputStreamSource body) {
+        try {
+            return body.getInputStream().readNBytes(ServerGuard.MAX_SMALL_BYTES);
+        } catch (IOException | RuntimeException broken) {
+            return new byte[0];
+        }
+    }
+
+    /** Returns the path of a URI template. Empty if it has no variable, since Spring calls any string a template. */
+    static String templatePath(@Nullable Object template) {
+        return template instanceof String text && text.contains("{")
+                ? AROUND_PATH.matcher(text).replaceAll("")
+                : "";
     }
 
     /** Returns what the latest attempt has thrown; null if it has returned a response. */
@@ -235,7 +359,7 @@ final class HttpCall {
             return failure != null || response != NO_RESPONSE;
         }
 
-        /** Makes this attempt the latest again, because the next one has sent nothing. */
+        /** Makes this attempt the latest again, because the caller gets its outcome. */
         void restore() {
             latest = this;
         }

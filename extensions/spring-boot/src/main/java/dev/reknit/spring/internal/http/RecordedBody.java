@@ -1,5 +1,6 @@
 package dev.reknit.spring.internal.http;
 
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,9 @@ import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.http.client.reactive.ClientHttpRequest;
 import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.web.reactive.function.BodyInserter;
+import org.springframework.web.reactive.function.BodyInserters;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -16,10 +19,14 @@ import reactor.core.publisher.Mono;
  * The body of a request of a {@code WebClient}. A publisher does not show whether it can be subscribed to twice, so
  * retries send the bytes that the first attempt has recorded. Only a single, small buffer is recorded; any other body
  * is an upload.
+ *
+ * <p>The filters get a recording inserter, so that one that wraps the body works on the same bytes in a retry. An
+ * inserter of a type of the application is <i>exposed</i> instead: filters may cast it, so it is recorded after them.
  */
 final class RecordedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> source;
     private volatile boolean started;
+    private volatile boolean edited;
     private volatile @Nullable Recording recording;
 
     /** The content, and the headers that the encoder has set. */
@@ -35,14 +42,54 @@ final class RecordedBody {
         return started && recording == null;
     }
 
+    boolean isStarted() {
+        return started;
+    }
+
+    /** Returns whether a filter has added to the form. */
+    boolean isEdited() {
+        return edited;
+    }
+
+    boolean isExposed() {
+        Class<?> type = source.getClass();
+        boolean hasNoOwnType = (type.isSynthetic() || type.isAnonymousClass())
+                && List.of(type.getInterfaces()).equals(List.of(BodyInserter.class));
+        return !hasNoOwnType && type.getNestHost() != BodyInserters.class;
+    }
+
+    /** Gives an inserter the interfaces of the source, if that is a form to which filters can add fields. */
+    @SuppressWarnings("unchecked") // The interfaces extend BodyInserter.
+    BodyInserter<?, ? super ClientHttpRequest> forFilters(BodyInserter<?, ? super ClientHttpRequest> inserter) {
+        if (!(source instanceof BodyInserters.FormInserter)) {
+            return inserter;
+        }
+        Class<?> type = source.getClass();
+        boolean wasEdited = edited;
+        return (BodyInserter<?, ClientHttpRequest>) Proxy.newProxyInstance(
+                type.getClassLoader(), type.getInterfaces(), (proxy, method, arguments) -> {
+                    if (!BodyInserters.FormInserter.class.isAssignableFrom(method.getDeclaringClass())) {
+                        return ReflectionUtils.isEqualsMethod(method)
+                                ? (Object) (proxy == arguments[0])
+                                : ReflectionUtils.invokeMethod(method, inserter, arguments);
+                    }
+                    edited = true;
+                    if (!wasEdited) { // Otherwise the form still has the fields of an earlier attempt.
+                        ReflectionUtils.invokeMethod(method, source, arguments);
+                    }
+                    return proxy;
+                });
+    }
+
     /**
-     * Returns the inserter for one attempt.
+     * Returns the inserter for one attempt. If a filter sends the first attempt twice, it reads the source twice.
      *
      * @param uploadBegins is called if the body turns out to be an upload
      */
     BodyInserter<Object, ClientHttpRequest> inserter(PublisherWatch upload, Runnable uploadBegins) {
+        boolean mayReplay = started;
         return (request, context) -> {
-            Recording recorded = recording;
+            Recording recorded = mayReplay ? recording : null;
             if (recorded != null) {
                 recorded.headers.forEach(request.getHeaders()::put);
                 return write(request, recorded.content);

@@ -6,6 +6,7 @@ import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.config.Configuration;
+import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
 import java.lang.annotation.Annotation;
@@ -27,6 +28,12 @@ public final class CloudKeys {
     public record Id(String name, String group, boolean reactive) {}
 
     private CloudKeys() {}
+
+    /** Returns whether a setting is one of these guards, or of all circuit breakers. */
+    public static boolean configuresBreakers(Setting setting) {
+        return Stream.of(OWNER + "/", "CircuitBreaker/", Defaults.PREFIX + "CircuitBreaker/")
+                .anyMatch(setting.key()::startsWith);
+    }
 
     /** Returns an order for these guards, if the application's lacks a policy that every id gets. */
     public static Optional<Setting> completed(Setting order) {

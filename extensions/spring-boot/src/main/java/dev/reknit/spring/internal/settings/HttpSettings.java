@@ -30,14 +30,17 @@ public final class HttpSettings {
     /** The property that selects a set of defaults. */
     static final String MODE = "mode";
 
+    /** The beginning of the keys that the runtime does not know. */
+    static final String OF_STARTER = "reknit.http.";
+
     /** The key of the parts of a request that a filter may change in a retry. */
-    static final String RENEWED_HEADERS = "reknit.http.renewedHeaders";
+    private static final String RENEWED_HEADERS = OF_STARTER + "renewedHeaders";
 
     /** Among the renewed headers, allows any change. */
     public static final String ANY_HEADER = "*";
 
     /** The beginning of the key of a mode, which ends with the name of the configuration. */
-    private static final String MODE_OF = "reknit.http.mode.";
+    private static final String MODE_OF = OF_STARTER + "mode.";
 
     private static final String LENIENT = "lenient";
 
@@ -79,7 +82,7 @@ public final class HttpSettings {
 
     /** Returns whether a setting is one of HTTP clients that the runtime does not know. */
     public static boolean isOfStarter(Setting setting) {
-        return setting.key().startsWith(MODE_OF) || setting.key().equals(RENEWED_HEADERS);
+        return setting.key().startsWith(OF_STARTER);
     }
 
     private static String name(String server) {
@@ -91,9 +94,11 @@ public final class HttpSettings {
      * Returns the settings that apply where a configuration has none of its own, the strongest first: those of all
      * servers, and then the defaults of its mode.
      *
-     * @throws SettingException if a mode is unknown
+     * @throws SettingException if a mode or another choice is unknown
      */
     static List<Setting> inherited(List<Setting> settings) {
+        retriesUndeclaredWrites(settings);
+        hasAllMeters(settings);
         List<Setting> copies = new ArrayList<>();
         for (String name : configurations(settings)) {
             String prefix = Defaults.CONFIGS + name + "/";
@@ -151,6 +156,27 @@ public final class HttpSettings {
         names.addAll(TRACE_HEADERS);
         names.addAll(List.of(StringUtils.tokenizeToStringArray(listed, ",")));
         return names;
+    }
+
+    /** Returns whether a PUT or DELETE counts as idempotent without a declaration. */
+    public static boolean retriesUndeclaredWrites(List<Setting> settings) {
+        return hasDefault(settings, "retriedWrites", "idempotent", "declared");
+    }
+
+    /** Returns whether the disabled policies of a server have meters too. */
+    public static boolean hasAllMeters(List<Setting> settings) {
+        return hasDefault(settings, "meters", "all", "active");
+    }
+
+    private static boolean hasDefault(List<Setting> settings, String property, String byDefault, String other) {
+        Setting choice = find(settings, OF_STARTER + property).orElse(null);
+        if (choice == null || choice.value().strip().equalsIgnoreCase(byDefault)) {
+            return true;
+        }
+        if (!choice.value().strip().equalsIgnoreCase(other)) {
+            throw new SettingException(choice, "is unknown; allowed: " + byDefault + ", " + other);
+        }
+        return false;
     }
 
     private static Optional<Setting> find(List<Setting> settings, String key) {

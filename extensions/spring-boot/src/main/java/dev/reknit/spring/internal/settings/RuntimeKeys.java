@@ -129,11 +129,15 @@ public final class RuntimeKeys {
 
     /** Translates a setting of all HTTP servers, or of one. A host's dots separate elements, as in a variable. */
     private @Nullable String ofHttp(List<String> elements) {
-        if (elements.size() < 2 || elements.get(0).equals("renewed")) {
-            return switch (among(List.of(Key.ENABLED, HttpSettings.MODE, "renewedHeaders"), elements, "http")) {
+        if (elements.size() < 2 || List.of("renewed", "retried").contains(elements.get(0))) {
+            String property = among(
+                    List.of(Key.ENABLED, HttpSettings.MODE, "renewedHeaders", "retriedWrites", "meters"),
+                    elements,
+                    "http");
+            return switch (property) {
                 case Key.ENABLED -> null;
                 case HttpSettings.MODE -> HttpSettings.key("", HttpSettings.MODE);
-                default -> HttpSettings.RENEWED_HEADERS;
+                default -> HttpSettings.OF_STARTER + property;
             };
         }
         if (!elements.get(0).equals("servers")) {
@@ -197,6 +201,9 @@ public final class RuntimeKeys {
      * opens.
      */
     private String ofStore(List<String> elements) {
+        if (!StateArtifacts.HAS_STORES) {
+            throw new IllegalArgumentException("a store needs the dependency dev.reknit:reknit-durable");
+        }
         // ORDER_BACKUP_FOLDER is the folder of the store order-backup.
         if (elements.size() > 1
                 && STORE_PARTS.contains(elements.get(0))

@@ -7,6 +7,7 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.spring.internal.settings.StateArtifacts;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
@@ -55,7 +56,8 @@ public final class ContextLifecycle implements BeanPostProcessor, ApplicationLis
         this.test = test;
         SystemTime.resume(); // In a WAR, closing the previous context has paused the runtime.
         activate();
-        ownsStores = Stores.of(Environment.system()).open().isEmpty()
+        ownsStores = !StateArtifacts.HAS_STORES
+                || Stores.of(Environment.system()).open().isEmpty()
                 || OPEN.stream().anyMatch(each -> each.test == test && each.ownsStores);
         OPEN.add(this);
         beans.addBeanPostProcessor(this);

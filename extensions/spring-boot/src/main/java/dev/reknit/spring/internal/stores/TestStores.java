@@ -5,6 +5,7 @@ import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.spring.internal.settings.StateArtifacts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +49,9 @@ public final class TestStores {
         if (test != null) {
             Map<Class<?>, Object> previous = system.switchParts(test.parts);
             replaced = replaced == null ? previous : replaced;
-            Stores.of(system).redirect(test::folder);
+            if (StateArtifacts.HAS_STORES) {
+                Stores.of(system).redirect(test::folder);
+            }
         } else if (replaced != null) {
             system.switchParts(replaced);
             replaced = null;
