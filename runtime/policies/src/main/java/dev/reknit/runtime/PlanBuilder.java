@@ -16,6 +16,7 @@ import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.UnreachedDurations;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
@@ -227,6 +228,9 @@ final class PlanBuilder {
                 && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
             options = new HashMap<>(options);
             options.put(ResilientParts.MARKER, true);
+            if (settings != null && !(method instanceof GuardedMethod) && method instanceof GuardedLambda) {
+                options.put(PolicyOptions.ADDS_NO_IDLE_METERS, true);
+            }
         }
         if (effective.get("Retry") instanceof Retry retry
                 && (retry.callTimeout() > 0 || retry.pauseWhenFutile() || retry.abortOn().length > 0)) {

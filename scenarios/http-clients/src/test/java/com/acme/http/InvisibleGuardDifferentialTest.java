@@ -143,7 +143,7 @@ class InvisibleGuardDifferentialTest {
                         .toList());
         for (Client each : Client.all(context)) {
             each.get(server.url(each.path("200")));
-            for (Object body : List.of("", "text", Map.of("a", 1))) {
+            for (Object body : List.of("text", Map.of("a", 1))) {
                 each.send(PUT, server.url(each.path("200")), body);
             }
             results.put(

@@ -31,6 +31,9 @@ public final class PolicyOptions {
     /** Accepts the results that are retried, or that a breaker counts as failures. */
     public static final String RESULT_TEST = "resultTest";
 
+    /** No setting: marks the configured policies of a guard, whose validation has decided which idle meters exist. */
+    public static final String ADDS_NO_IDLE_METERS = "addsNoIdleMeters";
+
     private static final List<Option> OF_BREAKER = List.of(
             new Option(TRIALS_BY_RATIO, Kind.FLAG, "successThreshold"),
             new Option(IGNORE_SKIPPED, Kind.FLAG, "skipOn"),

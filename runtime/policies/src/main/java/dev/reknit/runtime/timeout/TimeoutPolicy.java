@@ -23,6 +23,7 @@ import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.metrics.Counter;
+import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.TimeoutMeters;
 import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Nanos;
@@ -97,7 +98,11 @@ final class TimeoutPolicy implements Policy {
         retryLists = (FailureMatcher) options.get(RetryLinks.RETRY_LISTS);
         watch = context.environment().watch();
         threads = mode == TimeoutMode.INTERRUPT ? null : AttemptThreads.of(context, timeout.executor());
-        meters = new TimeoutMeters(context.meters());
+        boolean isIdle = nanos == 0 && !options.containsKey(RetryLinks.CALL_NANOS);
+        meters = new TimeoutMeters(
+                isIdle && options.containsKey(PolicyOptions.ADDS_NO_IDLE_METERS)
+                        ? new MeterSet(context.environment().metrics(), "")
+                        : context.meters());
         callNanosLeft = null;
         endsCall = false;
     }
