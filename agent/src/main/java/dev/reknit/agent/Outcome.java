@@ -9,6 +9,8 @@ import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.WeaveReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ final class Outcome {
     private final @Nullable WeaveReport report;
     private final Options options;
     private final RuleFiles rules;
+    private final Set<List<String>> reportedPools = ConcurrentHashMap.newKeySet();
 
     /** The lines for the attaching command; null unless they are being collected. Guarded by {@code this}. */
     private @Nullable List<String> lines;
@@ -87,7 +90,7 @@ final class Outcome {
         if (problem.message().startsWith("not applied")
                 || isAlwaysLogged(code)
                 || isAboutSavedState(problem, of)
-                || isFirstDeferralOfPool(problem, of)) {
+                || isFirstDeferralOfPool(problem)) {
             String reason = code == null
                     ? problem.line()
                     : code.with(problem.member(), problem.attribute(), problem.line())
@@ -109,16 +112,10 @@ final class Outcome {
     }
 
     /** The weaver warns of each method of a pool that cannot fail over, and a client may have hundreds. */
-    private static boolean isFirstDeferralOfPool(Problem problem, ClassReport of) {
-        if (problem.code() == WeaveCode.METHOD_DEFERS_WORK
-                && problem.attribute().equals("Redundant")) {
-            for (Problem each : of.problems()) {
-                if (each.code() == problem.code() && each.member().equals(problem.member())) {
-                    return each.equals(problem);
-                }
-            }
-        }
-        return false;
+    private boolean isFirstDeferralOfPool(Problem problem) {
+        return problem.code() == WeaveCode.METHOD_DEFERS_WORK
+                && problem.attribute().equals("Redundant")
+                && reportedPools.add(List.of(problem.className(), problem.member()));
     }
 
     private static boolean isAboutSavedState(Problem problem, ClassReport of) {

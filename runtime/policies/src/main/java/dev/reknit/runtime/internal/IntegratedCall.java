@@ -17,10 +17,8 @@ public interface IntegratedCall {
     @Nullable
     String requestRetry(Verdict verdict, @Nullable Throwable failure);
 
-    /** Returns the request for the log, such as {@code GET /articles/{id}}, without values; empty for none. */
-    default String describe() {
-        return "";
-    }
+    /** Returns the request for the log, such as {@code GET /articles/{id}}, without values. */
+    String describe();
 
     /** Replaces the annotations and attributes in a piece of advice by the settings of the integration. */
     String reword(String advice);

@@ -71,13 +71,15 @@ public final class ClientInternals {
     private ClientInternals() {}
 
     /**
-     * Returns the read timeout of a request factory or connector, and warns if its client repeats requests.
+     * Returns the read timeout of a request factory or connector.
      *
+     * @param warns whether to warn if its client repeats requests
      * @return nanoseconds; 0 for none
      */
-    static long inspect(@Nullable Object owner) {
-        Object client = client(owner);
-        for (Object step = read(client, "execChain"); step != null; step = read(step, "next")) {
+    static long inspect(@Nullable Object owner, boolean warns) {
+        Object client = Objects.requireNonNullElse(
+                read(owner, "httpClient"), Objects.requireNonNullElse(read(owner, "client"), ""));
+        for (Object step = read(client, "execChain"); warns && step != null; step = read(step, "next")) {
             Object handler = read(step, "handler");
             if (handler != null && handler.getClass().getName().endsWith("HttpRequestRetryExec")) {
                 Environment.current()
@@ -85,17 +87,6 @@ public final class ClientInternals {
                                 client.getClass().getName()));
             }
         }
-        return timeoutNanos(owner);
-    }
-
-    private static Object client(@Nullable Object owner) {
-        return Objects.requireNonNullElse(
-                read(owner, "httpClient"), Objects.requireNonNullElse(read(owner, "client"), ""));
-    }
-
-    /** Returns the read timeout of a request factory or connector; 0 for none. */
-    static long timeoutNanos(@Nullable Object owner) {
-        Object client = client(owner);
         Object pool = Objects.requireNonNullElse(
                 read(client, "connManager"), Objects.requireNonNullElse(read(client, "manager"), ""));
         long ofSocket = nanos(read(resolve(pool, "socketConfigResolver"), "soTimeout"));

@@ -35,10 +35,15 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
      * @param renewed the headers that do not depend on the thread, so that a filter omits them on purpose
      */
     ClientRequest complete(ClientRequest retry, Set<String> renewed) {
-        if (!isRepeatedBy(retry)) {
+        return complete(retry, renewed, hasSameHost(retry) ? request : unbalanced(request));
+    }
+
+    private ClientRequest complete(ClientRequest retry, Set<String> renewed, ClientRequest portable) {
+        if (!server(retry).equals(server(request))
+                || !retry.method().equals(request.method())
+                || !Objects.equals(retry.url().getRawPath(), request.url().getRawPath())) {
             return retry;
         }
-        ClientRequest portable = hasSameHost(retry) ? request : unbalanced(request);
         ClientRequest.Builder completed = ClientRequest.from(retry);
         request.headers().forEach((name, values) -> {
             if (!renewed.contains(name) && values.equals(portable.headers().getOrEmpty(name))) {
@@ -57,15 +62,7 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
     /** Returns the name of a header that a completed retry still lacks; null if there is none. */
     @Nullable
     String missing(ClientRequest retry, Set<String> renewed) {
-        Set<String> names = GuardedRequestFactory.copy(request.headers()).keySet();
-        boolean hasCookies =
-                retry.cookies().keySet().containsAll(request.cookies().keySet());
-        return Stream.concat(
-                        names.stream().filter(each -> retry.headers().getFirst(each) == null),
-                        hasCookies ? Stream.empty() : Stream.of(HttpHeaders.COOKIE))
-                .filter(each -> !renewed.contains(each) && isRepeatedBy(retry) && !hasSameHost(retry))
-                .findFirst()
-                .orElse(null);
+        return new FirstRequest(complete(retry, renewed, request), false).difference(retry, false, renewed);
     }
 
     boolean isBalanced() {
@@ -74,12 +71,6 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
 
     boolean hasSameHost(ClientRequest retry) {
         return Objects.equals(retry.url().getRawAuthority(), request.url().getRawAuthority());
-    }
-
-    private boolean isRepeatedBy(ClientRequest retry) {
-        return server(retry).equals(server(request))
-                && retry.method().equals(request.method())
-                && Objects.equals(retry.url().getRawPath(), request.url().getRawPath());
     }
 
     /**

@@ -179,7 +179,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
 
         private void begin() {
             FirstRequest original = first;
-            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.isEdited()));
+            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.edited));
             if (!mayBeWithheld) {
                 discardPrevious();
             }
@@ -219,7 +219,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
-            if (body.isEdited() && !original.hasSameHost(retry)) {
+            if (body.edited && !original.hasSameHost(retry)) {
                 return ":body"; // The added field may be a credential for the first host.
             }
             Set<String> renewed = call.guard.renewedHeaders();
@@ -242,7 +242,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
                 return watched.body(recording(replacement)).build();
             }
             return watched.body(replacement.inserter(new PublisherWatch(call, 0), () -> {
-                        if (!body.isStarted()) { // The stream is the filter's own, and not made of the recorded bytes.
+                        if (!body.started) { // The stream is the filter's own, and not made of the recorded bytes.
                             call.denyRetries(READ_ONCE);
                         }
                     }))

@@ -51,7 +51,7 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
             client = wrapper.getDelegate();
         }
         innermost = client;
-        clientNanos = ClientInternals.inspect(client);
+        clientNanos = ClientInternals.inspect(client, true);
         mocked = ClassUtils.getUserClass(client).getName().equals(OF_MOCK_SERVER);
     }
 
@@ -60,7 +60,7 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
     }
 
     void readTimeoutAgain() {
-        clientNanos = ClientInternals.timeoutNanos(innermost);
+        clientNanos = ClientInternals.inspect(innermost, false);
     }
 
     /** Guards a builder that is otherwise complete. */

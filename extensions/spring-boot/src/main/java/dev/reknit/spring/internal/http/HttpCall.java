@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.InputStreamSource;
+import org.springframework.util.function.ThrowingFunction;
 
 /**
  * One request of the application, with all its attempts. The policies see what the server did, and the application
@@ -127,22 +128,16 @@ final class HttpCall {
         R send(Attempt attempt) throws IOException;
     }
 
-    /** Copies a response into memory. */
-    @FunctionalInterface
-    interface Copier<R> {
-        R copy(R response) throws IOException;
-    }
-
     /** The attempts of a blocking call. A failed response is closed before its retry, so the uncertain one is copied. */
     private final class BlockingAttempts<R> extends Attempts<Object> {
         private final Sender<R> sender;
-        private final Copier<R> copier;
+        private final ThrowingFunction<R, R> copier;
         private volatile Object result = NO_RESPONSE;
 
         /** The result or failure of the uncertain attempt, as the policies have seen it. */
         private volatile @Nullable Object saved;
 
-        BlockingAttempts(Sender<R> sender, Copier<R> copier) {
+        BlockingAttempts(Sender<R> sender, ThrowingFunction<R, R> copier) {
             super(HttpCall.this);
             this.sender = sender;
             this.copier = copier;
@@ -175,11 +170,7 @@ final class HttpCall {
         public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
             String objection = super.requestRetry(verdict, failure);
             if (saved == null && isUncertain(latest)) {
-                try {
-                    saved = failure != null ? failure : thrown() != null ? result : copier.copy((R) result);
-                } catch (IOException unreadable) {
-                    saved = unreadable;
-                }
+                saved = failure != null ? failure : thrown() != null ? result : copier.apply((R) result);
             }
             return objection;
         }
@@ -204,11 +195,13 @@ final class HttpCall {
     /**
      * Makes a blocking call.
      *
+     * @param copier copies a response into memory
      * @param wrapper converts the exception of a policy to that of the client
      */
     @SuppressWarnings("unchecked") // Any other result comes with an exception.
     <R extends AutoCloseable, X extends Exception> R make(
-            Sender<R> sender, Copier<R> copier, Function<FaultToleranceException, X> wrapper) throws IOException, X {
+            Sender<R> sender, ThrowingFunction<R, R> copier, Function<FaultToleranceException, X> wrapper)
+            throws IOException, X {
         Object result = NO_RESPONSE;
         try {
             result = new BlockingAttempts<>(sender, copier).run();

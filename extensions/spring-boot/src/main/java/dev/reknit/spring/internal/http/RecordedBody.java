@@ -25,8 +25,13 @@ import reactor.core.publisher.Mono;
  */
 final class RecordedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> source;
-    private volatile boolean started;
-    private volatile boolean edited;
+
+    /** Whether the source has been read. */
+    volatile boolean started;
+
+    /** Whether a filter has added to the form. */
+    volatile boolean edited;
+
     private volatile @Nullable Recording recording;
 
     /** The content, and the headers that the encoder has set. */
@@ -40,15 +45,6 @@ final class RecordedBody {
     /** Returns whether the source has been used without leaving a recording. */
     boolean isSpent() {
         return started && recording == null;
-    }
-
-    boolean isStarted() {
-        return started;
-    }
-
-    /** Returns whether a filter has added to the form. */
-    boolean isEdited() {
-        return edited;
     }
 
     boolean isExposed() {

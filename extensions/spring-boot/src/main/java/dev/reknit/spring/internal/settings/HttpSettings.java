@@ -127,16 +127,8 @@ public final class HttpSettings {
 
     /** Returns whether a configuration has the lenient mode, by its own setting or that of all servers. */
     public static boolean isLenient(List<Setting> settings, String configuration) {
-        Setting mode = find(settings, MODE_OF + configuration)
-                .or(() -> find(settings, MODE_OF + ALL))
-                .orElse(null);
-        if (mode == null || mode.value().strip().equalsIgnoreCase("strict")) {
-            return false;
-        }
-        if (!mode.value().strip().equalsIgnoreCase(LENIENT)) {
-            throw new SettingException(mode, "is not a mode; allowed: lenient, strict");
-        }
-        return true;
+        String name = find(settings, MODE_OF + configuration).isPresent() ? configuration : ALL;
+        return !hasDefault(settings, MODE + "." + name, "strict", LENIENT);
     }
 
     /** Returns whether the servers without settings of their own are lenient and have no timeout. */
@@ -174,7 +166,7 @@ public final class HttpSettings {
             return true;
         }
         if (!choice.value().strip().equalsIgnoreCase(other)) {
-            throw new SettingException(choice, "is unknown; allowed: " + byDefault + ", " + other);
+            throw new SettingException(choice, "is unknown; allowed: " + other + ", " + byDefault);
         }
         return false;
     }
