@@ -11,7 +11,8 @@ import java.util.function.ToLongFunction;
 /**
  * The part of a {@code callTimeout} that the wait for a permit leaves to the attempt. Without it, all attempts of an
  * overload begin too late. It also rejects calls whose attempts would be quick enough, so it is <i>enforced</i> only
- * after an attempt that began within it has timed out, and until no call was rejected for one {@code callTimeout}.
+ * after an attempt that began within it has timed out, and until no call was rejected or late for one
+ * {@code callTimeout}.
  *
  * <p>Its size follows the measured duration of attempts, since a larger reserve would reject calls without need, and so
  * keep itself enforced. An attempt that times out although it had that time is a lost request, and no overload.
@@ -76,7 +77,8 @@ final class AttemptReserve {
         enforcedAt.put(keyHash(run), now);
     }
 
-    void noteRejection(Run run, long now) {
+    /** Renews the enforcement, if there is one, because a call was rejected or got its permit late. */
+    void noteBacklog(Run run, long now) {
         if (isEnforced(run, now)) {
             enforcedAt.put(keyHash(run), now);
         }

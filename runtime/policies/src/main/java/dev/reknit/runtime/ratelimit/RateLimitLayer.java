@@ -79,8 +79,8 @@ final class RateLimitLayer implements Layer {
             isAdmitted = outcome == Limit.TAKEN;
             admittedAt = now();
             isLate = isAdmitted && admittedAt - requestedAt > nanosBeforeReserve;
-            if (!isAdmitted) {
-                reserve.noteRejection(run, now());
+            if (!isAdmitted || isLate) {
+                reserve.noteBacklog(run, now());
             }
         }
         policy.admitOrReject(outcome);

@@ -1,5 +1,6 @@
 package dev.reknit.spring.internal.http;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -44,9 +45,10 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
                 || !Objects.equals(retry.url().getRawPath(), request.url().getRawPath())) {
             return retry;
         }
+        Map<String, List<String>> allowed = GuardedRequestFactory.copy(portable.headers());
         ClientRequest.Builder completed = ClientRequest.from(retry);
         request.headers().forEach((name, values) -> {
-            if (!renewed.contains(name) && values.equals(portable.headers().getOrEmpty(name))) {
+            if (!renewed.contains(name) && values.equals(allowed.get(name))) {
                 completed.headers(headers -> headers.putIfAbsent(name, values));
             }
         });
