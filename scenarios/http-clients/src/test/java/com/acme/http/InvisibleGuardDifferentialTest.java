@@ -10,12 +10,14 @@ import feign.Capability;
 import feign.Feign;
 import feign.FeignException;
 import feign.Headers;
+import feign.Request.Options;
 import feign.RequestLine;
 import feign.Retryer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +189,13 @@ class InvisibleGuardDifferentialTest {
                     put(web().filter(audience), server.url("/third/form"), BodyInserters.fromFormData("a", "1")));
             results.put("own type", put(web().filter(signing), server.url("/third/own"), new Text("v1")));
         }
+        AtomicInteger nonces = new AtomicInteger();
+        ExchangeFilterFunction nonce = (request, next) -> {
+            ((FormInserter<String>) request.body()).with("nonce", "" + nonces.incrementAndGet());
+            return next.exchange(request);
+        };
+        put(web().filter(nonce), server.url("/502/nonce"), BodyInserters.fromFormData("a", "1"));
+        results.put("nonces sent", server.requests("/502/nonce").size());
         assertThat(results).containsEntry("form", "oka=1&audience=stock").containsEntry("own type", "okv1");
         assertThat(put(web().filter(audience), server.url("/third/form"), BodyInserters.fromMultipartData("a", "1")))
                 .containsOnlyOnce("audience");
@@ -251,12 +260,14 @@ class InvisibleGuardDifferentialTest {
                                                     : next.exchange(request)),
                             down.url(),
                             BodyInserters.fromFormData("a", "1"))));
+            results.put(
+                    "credential in an own type", put(web().filter(balancer(down, up)), down.url(), new Text("secret")));
             assertThat(up.requests()).isZero();
 
             ExchangeFilterFunction tenant =
                     edit(request -> Stream.ofNullable(TENANT.get()).forEach(each -> request.header("Login", each)));
             TENANT.set("acme");
-            assertThat(put(web().filter(tenant).filter(balancer(down, up)), down.url(), new Text("v1")))
+            assertThat(put(web().filter(tenant).filter(balancer(down, up)), down.url(), BodyInserters.fromValue("v1")))
                     .isEqualTo(guarded ? "[acme]" : "502 down");
         } finally {
             TENANT.remove();
@@ -297,6 +308,13 @@ class InvisibleGuardDifferentialTest {
                 assertThat(write(each, 502, 200)).as(each.name()).matches("answer 2|200 .*");
             }
         }
+        if (guarded) {
+            try (StubServer stalling = new StubServer()) {
+                Stock patient = feign.options(new Options(Duration.ZERO, Duration.ZERO, true))
+                        .target(Stock.class, stalling.url("/half-503"));
+                assertThat(patient.put("v1")).isEqualTo("ok");
+            }
+        }
         // The JDK's client does not repeat a write by itself when the connection closes.
         for (Client each : List.of(
                 Client.of(
@@ -332,7 +350,7 @@ class InvisibleGuardDifferentialTest {
         } catch (WebClientResponseException failure) {
             return failure.getStatusCode().value() + " " + failure.getResponseBodyAsString();
         } catch (FeignException failure) {
-            return failure.status() + " " + failure.contentUTF8();
+            return "" + failure.status(); // The body may not have arrived before the retry.
         } catch (IllegalStateException ofInterceptor) {
             return ofInterceptor.getMessage();
         }

@@ -167,7 +167,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             this.previous = previous;
             ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
             if (!request.body().equals(BodyInserters.empty()) && !body.isExposed()) {
-                builder.body(body.forFilters(recording(body)));
+                builder.body(body.forFilters(recording(body), previous != null));
             }
             copy = builder.build();
         }
@@ -179,7 +179,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
 
         private void begin() {
             FirstRequest original = first;
-            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.edited));
+            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.mayBeEdited()));
             if (!mayBeWithheld) {
                 discardPrevious();
             }
@@ -219,8 +219,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
-            if (body.edited && !original.hasSameHost(retry)) {
-                return ":body"; // The added field may be a credential for the first host.
+            if (body.outdated || (body.mayBeEdited() && !original.hasSameHost(retry))) {
+                return ":body";
             }
             Set<String> renewed = call.guard.renewedHeaders();
             return compares ? original.difference(retry, replacesBody, renewed) : original.missing(retry, renewed);

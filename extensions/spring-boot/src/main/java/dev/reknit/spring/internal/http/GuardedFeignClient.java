@@ -15,9 +15,9 @@ import feign.Response;
 import feign.RetryableException;
 import feign.Retryer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.StringUtils;
 
 /** Guards a client of OpenFeign. Its clients ignore interrupts, so their own timeouts end a hang. */
 public record GuardedFeignClient(Client client) implements Client {
@@ -107,7 +107,7 @@ public record GuardedFeignClient(Client client) implements Client {
                         attempt.observed(response);
                         return response;
                     },
-                    response -> copy(response, request),
+                    GuardedFeignClient::copy,
                     cause -> new IOException(cause.getMessage(), cause));
         } catch (IOException failure) {
             boolean byGuard = limited.readTimeoutMillis() != options.readTimeoutMillis()
@@ -126,13 +126,16 @@ public record GuardedFeignClient(Client client) implements Client {
                 : resolved.methodMetadata().template().path();
     }
 
-    /** Reading a body may delay the retry, so that is done only for a request with a standard condition. */
-    private static Response copy(Response response, Request request) {
-        boolean reads = response.body() != null
-                && request.headers().keySet().stream().anyMatch(each -> StringUtils.startsWithIgnoreCase(each, "If-"));
-        return response.toBuilder()
-                .body(reads ? HttpCall.errorBody(response.body()::asInputStream) : new byte[0])
-                .build();
+    /** Keeps the body only if all of it has arrived, because nothing could end a wait for the rest. */
+    private static Response copy(Response response) {
+        Response.Body body = response.body();
+        byte[] content = body == null || body.length() == null
+                ? new byte[0]
+                : HttpCall.errorBody(() -> {
+                    InputStream in = body.asInputStream();
+                    return in.available() >= body.length() ? in : InputStream.nullInputStream();
+                });
+        return response.toBuilder().body(content).build();
     }
 
     private static boolean isUnsent(@Nullable Throwable failure) {

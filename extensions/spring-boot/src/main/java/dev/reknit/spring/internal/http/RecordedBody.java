@@ -1,8 +1,10 @@
 package dev.reknit.spring.internal.http;
 
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.io.buffer.DataBuffer;
@@ -29,8 +31,11 @@ final class RecordedBody {
     /** Whether the source has been read. */
     volatile boolean started;
 
-    /** Whether a filter has added to the form. */
-    volatile boolean edited;
+    /** The arguments with which the filters of the first attempt have added to the form. */
+    private final List<List<Object>> additions = new CopyOnWriteArrayList<>();
+
+    /** Whether the filters of a retry have added something else, which the recording lacks. */
+    volatile boolean outdated;
 
     private volatile @Nullable Recording recording;
 
@@ -47,6 +52,11 @@ final class RecordedBody {
         return started && recording == null;
     }
 
+    /** Returns whether filters may have changed the source itself, for example to add a credential. */
+    boolean mayBeEdited() {
+        return !additions.isEmpty() || isExposed();
+    }
+
     boolean isExposed() {
         Class<?> type = source.getClass();
         boolean hasNoOwnType = (type.isSynthetic() || type.isAnonymousClass())
@@ -56,12 +66,12 @@ final class RecordedBody {
 
     /** Gives an inserter the interfaces of the source, if that is a form to which filters can add fields. */
     @SuppressWarnings("unchecked") // The interfaces extend BodyInserter.
-    BodyInserter<?, ? super ClientHttpRequest> forFilters(BodyInserter<?, ? super ClientHttpRequest> inserter) {
+    BodyInserter<?, ? super ClientHttpRequest> forFilters(
+            BodyInserter<?, ? super ClientHttpRequest> inserter, boolean isRetry) {
         if (!(source instanceof BodyInserters.FormInserter)) {
             return inserter;
         }
         Class<?> type = source.getClass();
-        boolean wasEdited = edited;
         return (BodyInserter<?, ClientHttpRequest>) Proxy.newProxyInstance(
                 type.getClassLoader(), type.getInterfaces(), (proxy, method, arguments) -> {
                     if (!BodyInserters.FormInserter.class.isAssignableFrom(method.getDeclaringClass())) {
@@ -69,8 +79,10 @@ final class RecordedBody {
                                 ? (Object) (proxy == arguments[0])
                                 : ReflectionUtils.invokeMethod(method, inserter, arguments);
                     }
-                    edited = true;
-                    if (!wasEdited) { // Otherwise the form still has the fields of an earlier attempt.
+                    if (isRetry) { // The form still has the fields of the first attempt.
+                        outdated |= !additions.contains(Arrays.asList(arguments));
+                    } else {
+                        additions.add(Arrays.asList(arguments));
                         ReflectionUtils.invokeMethod(method, source, arguments);
                     }
                     return proxy;
