@@ -167,7 +167,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             this.previous = previous;
             ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
             if (!request.body().equals(BodyInserters.empty()) && !body.isExposed()) {
-                builder.body(body.forFilters(recording(body), previous != null));
+                builder.body(body.forFilters(recording(body), first != null));
             }
             copy = builder.build();
         }
