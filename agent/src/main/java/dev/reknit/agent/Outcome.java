@@ -9,6 +9,8 @@ import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.WeaveReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ final class Outcome {
     private final @Nullable WeaveReport report;
     private final Options options;
     private final RuleFiles rules;
+    private final Set<List<String>> reportedPools = ConcurrentHashMap.newKeySet();
 
     /** The lines for the attaching command; null unless they are being collected. Guarded by {@code this}. */
     private @Nullable List<String> lines;
@@ -70,8 +73,9 @@ final class Outcome {
     }
 
     /**
-     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, idempotency, or
-     * state. Problems with rules are logged because a rule is not written beside the code that it affects.
+     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied,
+     * idempotency, failover or state. Problems with rules are logged because a rule is not written beside the code that
+     * it affects.
      */
     private void logIfImportant(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {
@@ -83,7 +87,10 @@ final class Outcome {
             }
         }
         WeaveCode code = problem.code();
-        if (problem.message().startsWith("not applied") || isAlwaysLogged(code) || isAboutSavedState(problem, of)) {
+        if (problem.message().startsWith("not applied")
+                || isAlwaysLogged(code)
+                || isAboutSavedState(problem, of)
+                || isFirstDeferralOfPool(problem)) {
             String reason = code == null
                     ? problem.line()
                     : code.with(problem.member(), problem.attribute(), problem.line())
@@ -102,6 +109,13 @@ final class Outcome {
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE;
+    }
+
+    /** The weaver warns of each method of a pool that cannot fail over, and a client may have hundreds. */
+    private boolean isFirstDeferralOfPool(Problem problem) {
+        return problem.code() == WeaveCode.METHOD_DEFERS_WORK
+                && problem.attribute().equals("Redundant")
+                && reportedPools.add(List.of(problem.className(), problem.member()));
     }
 
     private static boolean isAboutSavedState(Problem problem, ClassReport of) {

@@ -10,10 +10,12 @@ import feign.Capability;
 import feign.Client;
 import feign.Request;
 import feign.Request.Options;
+import feign.RequestTemplate;
 import feign.Response;
 import feign.RetryableException;
 import feign.Retryer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +80,13 @@ public record GuardedFeignClient(Client client) implements Client {
     public Response execute(Request request, Options options) throws IOException {
         int read = options.readTimeoutMillis() == DEFAULTS.readTimeoutMillis() ? 0 : options.readTimeoutMillis();
         Payload payload = request.length() > ServerGuard.MAX_SMALL_BYTES ? Payload.LARGE : Payload.SMALL;
-        HttpCall call =
-                HttpServers.call(request.httpMethod().name(), request.url(), null, payload, MILLISECONDS.toNanos(read));
+        HttpCall call = HttpServers.call(
+                request.httpMethod().name(),
+                request.url(),
+                () -> declaredPath(request),
+                null,
+                payload,
+                MILLISECONDS.toNanos(read));
         if (call == null) {
             return client.execute(request, options);
         }
@@ -100,6 +107,7 @@ public record GuardedFeignClient(Client client) implements Client {
                         attempt.observed(response);
                         return response;
                     },
+                    GuardedFeignClient::copy,
                     cause -> new IOException(cause.getMessage(), cause));
         } catch (IOException failure) {
             boolean byGuard = limited.readTimeoutMillis() != options.readTimeoutMillis()
@@ -109,6 +117,25 @@ public record GuardedFeignClient(Client client) implements Client {
             }
             throw failure;
         }
+    }
+
+    private static String declaredPath(Request request) {
+        RequestTemplate resolved = request.requestTemplate();
+        return resolved == null || resolved.methodMetadata() == null
+                ? ""
+                : resolved.methodMetadata().template().path();
+    }
+
+    /** Keeps the body only if all of it has arrived, because nothing could end a wait for the rest. */
+    private static Response copy(Response response) {
+        Response.Body body = response.body();
+        byte[] content = body == null || body.length() == null
+                ? new byte[0]
+                : HttpCall.errorBody(() -> {
+                    InputStream in = body.asInputStream();
+                    return in.available() >= body.length() ? in : InputStream.nullInputStream();
+                });
+        return response.toBuilder().body(content).build();
     }
 
     private static boolean isUnsent(@Nullable Throwable failure) {
