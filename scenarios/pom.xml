@@ -23,6 +23,7 @@
         <module>alerts</module>
         <module>combined</module>
         <module>console</module>
+        <module>costs</module>
         <module>http-clients</module>
         <module>languages</module>
         <module>libraries</module>

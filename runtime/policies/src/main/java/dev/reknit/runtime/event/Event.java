@@ -302,10 +302,10 @@ public sealed interface Event
     }
 
     /**
-     * A large collection is copied on every call, because the collection does not log its own changes.
+     * A large collection or object graph is copied on every call, because it does not log its own changes.
      *
-     * @param part the location of the collection in the state
-     * @param elements the number of elements in the collection
+     * @param part its location in the state
+     * @param elements the number of elements in the collection, or of objects or elements in the whole graph
      */
     record StateCopied(Site site, String part, int elements) implements AtSite {
         @Override
@@ -320,7 +320,7 @@ public sealed interface Event
             to.put("elements", elements);
             fix(
                     to,
-                    "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with keys that do not change; if the state is saved, move the old value to a new field");
+                    "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with keys that are immutable or woven; if the state is saved, move the old value to a new field. Weave the classes of another module or library with the plugin or the agent's option state, or mark the field @Ephemeral if it needs no rollback and holds no data to save");
         }
     }
 

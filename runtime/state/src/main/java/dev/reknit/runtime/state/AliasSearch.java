@@ -95,16 +95,16 @@ final class AliasSearch {
         }
     }
 
-    /** Notes an operand, or the class of a static method. */
-    void add(Object operand) {
+    /** Notes an operand, or the class of a static method. Returns whether it is skipped, like all further ones of its class. */
+    boolean add(Object operand) {
         if (operand instanceof String || isExhausted()) {
-            return;
+            return true;
         }
         int ofClass = 0;
         for (int i = operands.size() - 1; i >= 0; i--) {
             Object each = operands.get(i);
             if (each == operand) {
-                return;
+                return false;
             }
             ofClass += each.getClass() == operand.getClass() ? 1 : 0;
         }
@@ -113,7 +113,7 @@ final class AliasSearch {
                 && !operand.getClass().isHidden()) {
             if (extraOperands == 0) {
                 hasSkipped = true;
-                return;
+                return true;
             }
             extraOperands--;
         }
@@ -121,6 +121,7 @@ final class AliasSearch {
             Set<Object> unused = reached();
         }
         operands.add(operand);
+        return false;
     }
 
     /** Searches from the operands that were added since the last search, and returns the results of all searches. */
@@ -144,6 +145,7 @@ final class AliasSearch {
             UndoLog.resume(paused);
         }
         operands.clear();
+        uses.operandsSearched();
         return found;
     }
 

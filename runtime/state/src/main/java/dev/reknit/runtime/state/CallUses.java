@@ -1,18 +1,24 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.OperandTraits.FUNCTION;
+import static dev.reknit.runtime.state.OperandTraits.JDK;
+import static dev.reknit.runtime.state.OperandTraits.OPAQUE;
+import static dev.reknit.runtime.state.OperandTraits.SORTED_SET;
+import static dev.reknit.runtime.state.OperandTraits.TRACKED;
+import static dev.reknit.runtime.state.OperandTraits.TRACKED_COLLECTION;
+import static dev.reknit.runtime.state.OperandTraits.VIEW;
+import static dev.reknit.runtime.state.OperandTraits.has;
+
 import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TransferQueue;
@@ -64,9 +70,22 @@ final class CallUses {
     private final UndoLog log;
     private final List<Window> windows = new ArrayList<>(0);
     private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
-    private final List<WatchedObject> views = new ArrayList<>(0);
+    private final WatchedGroups groups = new WatchedGroups(this);
     private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
+
+    /** Null until a view is watched. */
+    @Nullable
+    WatchedViews views;
+
+    /** A bit for the hash code of each class that has a watched instance. Most other objects then need no lookup. */
+    private long watchedClasses;
+
+    /** An opaque class whose further receivers need not be noted, until the call reads or watches an object; or null. */
+    private @Nullable Class<?> quietClass;
+
+    /** The hash code of the last class that could have become the quiet one. */
+    private int lastQuietHash;
 
     /** The number of watched objects that {@link #openBehind} and {@link #openAll} have examined. */
     private long scanWork;
@@ -111,14 +130,19 @@ final class CallUses {
 
     /** Begins to watch the objects of a new snapshot, or only the woven ones and the arrays. */
     void watch(GraphSnapshot snapshot, boolean onlyFields) {
-        if (isOversized) {
-            watched = new IdentityHashMap<>(2);
+        if (isOversized || (!onlyFields && watched.size() + SMALL < snapshot.objects())) {
+            Map<Object, WatchedObject> fitting =
+                    new IdentityHashMap<>(onlyFields ? 2 : watched.size() + snapshot.objects());
+            if (!watched.isEmpty()) {
+                fitting.putAll(watched);
+            }
+            watched = fitting;
             isOversized = false;
         }
-        isActive = true;
+        activate();
         UndoLog paused = UndoLog.pause();
         try {
-            snapshot.forEachCopy(copy -> watch(copy, onlyFields));
+            snapshot.forEachCopy(copy -> watch(copy, snapshot.root(), onlyFields));
         } finally {
             UndoLog.resume(paused);
         }
@@ -129,20 +153,24 @@ final class CallUses {
         }
     }
 
-    private void watch(List<Saved<?, ?>> copy, boolean onlyFields) {
+    private void watch(List<Saved<?, ?>> copy, @Nullable Object root, boolean onlyFields) {
         Object object = copy.get(0).object();
+        int traits = OperandTraits.of(object.getClass());
         WatchedObject known = watched.get(object);
         if (known != null) {
             known.copiedAgain(copy, ++clock);
         } else if (onlyFields
-                ? object instanceof Tracked || object.getClass().isArray()
-                : !(object instanceof TrackedCollection)) {
-            WatchedObject created = new WatchedObject(copy);
+                ? has(traits, TRACKED) || object.getClass().isArray()
+                : !has(traits, TRACKED_COLLECTION)) {
+            WatchedObject created = new WatchedObject(copy, root);
+            watchedClasses |= bitOf(object);
             watched.put(object, created);
-            if (created.traits.isJdk() && isView(object)) {
+            if (has(traits, VIEW)) {
+                views = views == null ? new WatchedViews() : views;
                 views.add(created);
             }
             if (created.map != null) {
+                watchedClasses |= bitOf(created.map);
                 watched.putIfAbsent(created.map, created);
             }
         }
@@ -150,7 +178,15 @@ final class CallUses {
 
     @Nullable
     WatchedObject find(@Nullable Object object) {
-        return watched.isEmpty() ? null : watched.get(object);
+        return object != null && mayBeWatched(object) ? watched.get(object) : null;
+    }
+
+    private boolean mayBeWatched(Object object) {
+        return watchedClasses != 0 && (watchedClasses & bitOf(object)) != 0;
+    }
+
+    private static long bitOf(Object object) {
+        return 1L << (object.getClass().hashCode() % Long.SIZE);
     }
 
     /** Notes that an object is read. Only woven code reads a field, but a collection may hand it to opaque code. */
@@ -165,6 +201,7 @@ final class CallUses {
             }
             found.isRead = true;
             aliases.read(found);
+            quietClass = null;
             // Some of the reading methods of these classes change a position or an order.
             boolean readingWrites = object instanceof Buffer
                     || object instanceof LinkedHashMap
@@ -183,38 +220,69 @@ final class CallUses {
         if (found != null) {
             found.isRead = true;
             aliases.readWithoutBarrier(found);
+            quietClass = null;
         }
     }
 
     void activate() {
         isActive = true;
+        quietClass = null;
     }
 
     // ---- barriers
 
     int calling(@Nullable Object callee) {
         int token = token();
-        Class<?> type = callee instanceof Class<?> named ? named : callee == null ? Object.class : callee.getClass();
-        reportsArguments = !ThreadTraits.hasUseBarriers(type);
-        if (callee != null && reportsArguments) {
+        if (callee == null) {
+            reportsArguments = true;
+        } else if (callee.getClass() == quietClass) {
+            reportsArguments = true;
             isInOpaque = true;
-            expose(callee);
-            if (isActive && runsHiddenCode(callee)) {
-                openAll();
-            }
-        } else if (isActive && callee != null && find(callee) != null && hasJdkContents(callee)) {
-            expose(callee);
+        } else if (callee instanceof Class<?> named) {
+            callingStatic(named);
+        } else {
+            callingOn(callee);
         }
         return token;
     }
 
+    private void callingStatic(Class<?> type) {
+        reportsArguments = has(OperandTraits.of(type), OPAQUE);
+        isInOpaque |= reportsArguments;
+        if (reportsArguments && isActive) {
+            aliases.add(type);
+        }
+    }
+
+    private void callingOn(Object callee) {
+        int traits = OperandTraits.of(callee.getClass());
+        reportsArguments = has(traits, OPAQUE);
+        if (reportsArguments) {
+            isInOpaque = true;
+            boolean isSaturated = expose(callee, traits);
+            if (isActive && has(traits, JDK) && runsHiddenCode(callee)) {
+                openAll();
+            } else if (!isActive || (isSaturated && traits == OPAQUE && !mayBeWatched(callee))) {
+                noteQuiet(callee.getClass());
+            }
+        } else if (isActive && find(callee) != null && hasJdkContents(callee)) {
+            expose(callee, traits);
+        }
+    }
+
+    /** Waits for a second call in a row, since storing a reference costs more than it saves if classes alternate. */
+    private void noteQuiet(Class<?> type) {
+        if (lastQuietHash == type.hashCode()) {
+            quietClass = type;
+        }
+        lastQuietHash = type.hashCode();
+    }
+
     /** Returns whether an object of the JDK calls functions or listeners that no search can read. */
     private static boolean runsHiddenCode(Object callee) {
-        Class<?> type = callee.getClass();
-        return TypeRules.isJdk(type)
-                && (Closures.isComposed(callee)
-                        || callee instanceof FutureTask
-                        || type.getPackageName().equals("java.beans"));
+        return Closures.isComposed(callee)
+                || callee instanceof FutureTask
+                || callee.getClass().getPackageName().equals("java.beans");
     }
 
     private void openAll() {
@@ -241,22 +309,23 @@ final class CallUses {
     int writing(@Nullable Object target, @Nullable Object key, String member) {
         int token = token();
         reportsArguments = true;
-        if (target != null && !(target instanceof TrackedCollection)) {
-            write(target, key, member);
+        int traits = target == null ? 0 : OperandTraits.of(target.getClass());
+        if (target != null && !has(traits, TRACKED_COLLECTION)) {
+            write(target, traits, key, member);
         }
         return token;
     }
 
-    private void write(Object target, @Nullable Object key, String member) {
+    private void write(Object target, int traits, @Nullable Object key, String member) {
         WatchedObject found = find(target);
         boolean isAssignment = member.startsWith("=");
-        boolean isJdk = TypeRules.isJdk(target.getClass());
+        boolean isJdk = has(traits, JDK);
         if (isJdk && member.equals("iterator")) {
             return;
         }
-        if (found != null && isAssignment && target instanceof Tracked) {
+        if (found != null && isAssignment && has(traits, TRACKED)) {
             openField(found, member);
-        } else if (found != null && (isAssignment || (isJdk ? !isView(target) : found.map != null))) {
+        } else if (found != null && (isAssignment || (isJdk ? !has(traits, VIEW) : found.map != null))) {
             openDirect(found, key, member);
         } else if (!isJdk && !isAssignment) {
             if (!PartLayout.hidesTarget(target)) { // A view of a tracked collection logs its changes.
@@ -265,41 +334,45 @@ final class CallUses {
         } else if (SynchronizedViews.unwrap(target) != target) {
             log.sections.locking(target, target);
             windows.add(new Window(List.of(), "", null, target));
-        } else if (isJdk && mayBeView(target, found)) {
+        } else if (mayBeView(traits, found)) {
             openBehind(target);
         }
     }
 
     void passing(Object argument) {
         if (reportsArguments) {
-            expose(argument);
+            expose(argument, OperandTraits.of(argument.getClass()));
         }
     }
 
     void returning(Object result) {
         if (isInOpaque) {
-            expose(result);
+            expose(result, OperandTraits.of(result.getClass()));
         }
     }
 
-    /** Hands an object to opaque code. */
-    private void expose(Object object) {
-        hasPassedWoven |= object instanceof Tracked;
+    /** Hands an object to opaque code. Returns whether the alias search takes no further object of its class. */
+    private boolean expose(Object object, int traits) {
+        hasPassedWoven |= has(traits, TRACKED);
         if (!isActive) {
-            return;
+            return false;
         }
         WatchedObject found = find(object);
         if (found != null) {
             aliases.usedDirectly(found);
             openGroup(found);
-        } else if (!windows.isEmpty()
-                && (object.getClass().isHidden() || object.getClass().isAnonymousClass())) {
+        } else if (has(traits, FUNCTION) && !windows.isEmpty()) {
             abandonMeter(windows.get(windows.size() - 1));
         }
-        if (TypeRules.isJdk(object.getClass()) && mayBeView(object, found)) {
+        if (mayBeView(traits, found)) {
             openBehind(object);
         }
-        aliases.add(object);
+        return aliases.add(object);
+    }
+
+    /** Called when the alias search has dropped its operands, and so takes those of any class again. */
+    void operandsSearched() {
+        quietClass = null;
     }
 
     /** A meter that runs a function has its window open for long, so its changes are never taken for the call's. */
@@ -336,24 +409,9 @@ final class CallUses {
 
     // ---- windows
 
-    /** Returns whether an object of the JDK may write to another object that it does not expose. */
-    static boolean isView(Object object) {
-        if (object instanceof Number || object instanceof String) { // A failing test for an interface is far slower.
-            return false;
-        }
-        boolean isContainer = object instanceof Collection || object instanceof Map || object instanceof Map.Entry;
-        String name = object.getClass().getName();
-        return object instanceof Buffer
-                || ((isContainer || object instanceof Iterator)
-                        && name.indexOf('$') > 0
-                        && !name.startsWith("java.util.ImmutableCollections")
-                        && !name.startsWith("java.util.Collections$Unmodifiable")
-                        && !name.startsWith("java.util.Collections$Empty"));
-    }
-
     /** A range of a sorted set has the class of that set. */
-    private static boolean mayBeView(Object object, @Nullable WatchedObject found) {
-        return isView(object) || (found == null && object instanceof SortedSet);
+    private static boolean mayBeView(int traits, @Nullable WatchedObject found) {
+        return has(traits, found == null ? VIEW | SORTED_SET : VIEW);
     }
 
     /** Opens windows on all objects that a view may write to. */
@@ -438,22 +496,44 @@ final class CallUses {
     }
 
     private void openGroup(WatchedObject root) {
-        if (root.isGroupOpen) {
+        if (root.isGroupOpen || root.isSettled || (root.isInOtherGroup && trySettle(root))) {
             return;
         }
         root.isGroupOpen = true;
-        List<WatchedSlot> slots = new ArrayList<>();
         long size = 0;
         root.group = groupOf(root);
         for (WatchedObject each : root.group) {
-            slots.addAll(each.allSlots(++clock));
-
-            size += each.slots.get(0).last.size();
+            size += each.allSlots(++clock).get(0).last.size();
+            each.isInOtherGroup |= each != root;
         }
+        List<WatchedSlot> slots = groups.slotsOf(root.group);
         open(slots);
         if (charge(root, size)) {
             windows.add(new Window(slots, "", root, null));
         }
+    }
+
+    /**
+     * Ends the windows on a graph that {@link #writtenUnseen} will report whole, whatever they find. So a walk over
+     * linked objects does not compare the graph for each of them. Returns whether that includes the given object.
+     */
+    private boolean trySettle(WatchedObject member) {
+        WatchedObject read = member.isRead ? member : find(member.snapshotRoot);
+        if (!aliases.isIncomplete() || read == null || !read.isRead || read.isSettleTried) {
+            return false;
+        }
+        read.isSettleTried = true;
+        List<WatchedObject> group = groupOf(read);
+        if (!hasConcurrent(group)) {
+            read.group = group;
+            open(groups.slotsOf(group));
+            group.forEach(each -> each.isSettled = true);
+        }
+        return member.isSettled;
+    }
+
+    private static boolean hasConcurrent(List<WatchedObject> group) {
+        return group.stream().anyMatch(each -> each.traits.isConcurrent());
     }
 
     private void pin(WatchedObject root) {
@@ -469,18 +549,7 @@ final class CallUses {
 
     /** Returns an object and the watched objects that it leads to. */
     List<WatchedObject> groupOf(WatchedObject root) {
-        List<WatchedObject> group = new ArrayList<>(root.group == null ? List.of(root) : root.group);
-        Set<WatchedObject> seen = new HashSet<>(group);
-        Codec.References adding = Codec.References.to(target -> {
-            WatchedObject found = find(target);
-            if (found != null && seen.add(found)) {
-                group.add(found);
-            }
-        });
-        for (int i = 0; i < group.size(); i++) {
-            group.get(i).slots.forEach(each -> each.last.references(adding));
-        }
-        return group;
+        return groups.of(root);
     }
 
     private void open(List<WatchedSlot> slots) {
@@ -544,7 +613,7 @@ final class CallUses {
 
     /** Notes that a collection hands out a view whose writes it cannot log. */
     void viewRequested() {
-        isActive = true;
+        activate();
         hasWrittenView |= isInOpaque || !log.scopes().innermost().hasUseBarriers();
     }
 
@@ -558,10 +627,12 @@ final class CallUses {
         for (WatchedObject each : watched.values()) {
             // A mapper may fill the plain objects of a woven one by reflection. In doubt, only concurrent data stays.
             boolean isInDoubt = (each.isRead && aliases.isIncomplete()) || (hasPassedWoven && each.isRoot);
-            boolean mayBeWritten = (isBlind && each.isRead)
-                    || (isInDoubt && groupOf(each).stream().noneMatch(member -> member.traits.isConcurrent()));
-            if (mayBeWritten && !reached.contains(each.object)) {
-                groupOf(each).forEach(member -> reached.add(member.object));
+            boolean isUnwatched = (isBlind && each.isRead) || (each.isSettled && each.isSettleTried);
+            if ((isUnwatched || isInDoubt) && !reached.contains(each.object)) {
+                List<WatchedObject> group = groupOf(each);
+                if (isUnwatched || !hasConcurrent(group)) {
+                    group.forEach(member -> reached.add(member.object));
+                }
             }
         }
         for (WatchedObject each : watched.values()) {
@@ -575,13 +646,6 @@ final class CallUses {
     /** Returns whether {@link #writtenUnseen} may have missed an object. */
     boolean hasUnsearchedOperands() {
         return aliases.isIncomplete();
-    }
-
-    /** Lets the watched views continue from their current contents, since a rollback may have restored their sources. */
-    void viewsRestored() {
-        for (WatchedObject each : views) {
-            each.restored();
-        }
     }
 
     boolean isWatching() {
@@ -600,11 +664,16 @@ final class CallUses {
         hasPassedWoven = false;
         hasWrittenView = false;
         aliases.clear();
+        if (quietClass != null) { // With G1, even a store of null has a barrier.
+            quietClass = null;
+        }
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             scanWork = 0;
             windows.clear();
-            views.clear();
+            views = null;
+            groups.clear();
+            watchedClasses = 0;
             isOversized |= watched.size() > SMALL;
             watched.clear();
         }

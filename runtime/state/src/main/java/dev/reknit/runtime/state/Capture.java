@@ -40,6 +40,9 @@ final class Capture implements Codec.References {
     /** The largest collection that was saved; null if none is large. */
     private LargeCopies.@Nullable Copy largest;
 
+    /** The number of elements in all saved collections of the JDK. */
+    private long elements;
+
     /** Whether the root is a durable object, whose state excludes a container's beans. */
     private boolean isRootDurable;
 
@@ -120,10 +123,16 @@ final class Capture implements Codec.References {
         }
     }
 
-    /** Reports the largest copied collection, if it is large. */
+    /** Reports the largest copied collection if it is large, or else the whole copy if that is. */
     void reportIfLarge(Site site, @Nullable Object receiver) {
         if (largest != null) {
             LargeCopies.report(site, largest, receiver);
+        } else if (Math.max(added.size(), elements) >= LargeCopies.LARGE) {
+            LargeCopies.report(
+                    site,
+                    LargeCopies.of(
+                            saved, receiver, (int) Math.min(Integer.MAX_VALUE, Math.max(added.size(), elements))),
+                    receiver);
         }
     }
 
@@ -150,12 +159,13 @@ final class Capture implements Codec.References {
         }
         saved.add(new Saved<>(codec, object, contents, found.place()));
         ThreadTraits traits = ThreadTraits.of(object.getClass());
-        hasCopiedFields |= watchesServices && object instanceof Tracked && isInReceiver(found.place());
+        hasCopiedFields |= watchesServices && isInReceiver(found.place()) && object instanceof Tracked;
         isConcurrent |= traits.isConcurrent()
                 || (watchesServices && traits.mayBeService() && isInReceiver(found.place()))
                 || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
         int size = LargeCopies.size(object);
-        if (size > (largest == null ? 0 : largest.elements())) {
+        elements += traits.isJdk() ? size : 0; // Other collections keep theirs in further objects.
+        if (size >= LargeCopies.LARGE && size > (largest == null ? 0 : largest.elements())) {
             largest = new LargeCopies.Copy(object, found.place(), size);
         }
         referrerPath = found.place();

@@ -26,6 +26,9 @@ final class CopySeparation {
 
     private @Nullable Set<Object> writtenUnseen;
 
+    /** All objects that the rollback may restore; null unless an enclosing scope goes on to watch views. */
+    private final @Nullable Set<Object> restorable;
+
     /** {@code watched} is null if the copy is not watched. */
     private record Copy(
             List<Saved<?, ?>> contents,
@@ -36,6 +39,8 @@ final class CopySeparation {
     CopySeparation(UndoLog log, int from) {
         this.log = log;
         this.uses = log.uses;
+        this.restorable =
+                log.depth() > 1 && uses.views != null ? Collections.newSetFromMap(new IdentityHashMap<>(4)) : null;
         for (EntryCursor entry = new EntryCursor(log, from); entry.next(); ) {
             if (entry.undo() == SnapshotUndo.SNAPSHOT && entry.changed() instanceof GraphSnapshot snapshot) {
                 int position = entry.position();
@@ -49,6 +54,8 @@ final class CopySeparation {
                                     snapshot.watchedAt,
                                     snapshot.watchedAt == 0 ? null : uses.find(object)));
                 });
+            } else if (restorable != null && entry.target() != null) {
+                restorable.add(entry.target());
             }
         }
     }
@@ -63,11 +70,14 @@ final class CopySeparation {
                 }
             }
         });
+        // Without a change of another thread, no group needs to be searched for one.
+        boolean hasForeign = uses.hasUnsearchedOperands()
+                && left.stream().map(uses::find).anyMatch(each -> each != null && each.hasForeignChange(0));
         oldest.values().forEach(copy -> {
             if (copy.watched != null && copy.watched.group != null) {
                 decideOnGroup(copy.watched, copy.watched.group, copy.at, failures);
             }
-            if (copy.watched != null && isUnattributed(copy.watched, copy.at)) {
+            if (hasForeign && copy.watched != null && isUnattributed(copy.watched, copy.at)) {
                 failures.add(RestoreFailure.unattributed(copy.watched.place()));
             }
         });
@@ -98,7 +108,6 @@ final class CopySeparation {
     /** Returns whether a change stays that the call may have made through an operand which was not searched. */
     private boolean isUnattributed(WatchedObject root, long since) {
         return root.indirectReads > 0
-                && uses.hasUnsearchedOperands()
                 && uses.groupOf(root).stream().anyMatch(each -> showsOtherThread(each, root, since));
     }
 
@@ -208,6 +217,9 @@ final class CopySeparation {
                 watched.restored();
             }
         }
-        uses.viewsRestored();
+        if (restorable != null && uses.views != null) {
+            restorable.addAll(oldest.keySet());
+            uses.views.restored(restorable);
+        }
     }
 }

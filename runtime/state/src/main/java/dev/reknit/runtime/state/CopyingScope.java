@@ -226,7 +226,9 @@ abstract class CopyingScope extends Scope {
 
     private void runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.runPaused(capture);
-        capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
+        if (!log.tableChanges.logsKeys(snapshot.root(), log)) {
+            capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
+        }
         if (!snapshot.isEmpty()) {
             logSnapshot(snapshot);
             // A replay must roll back as the original call has, which may have been that of an earlier release.

@@ -57,6 +57,7 @@ abstract class EntryStack {
 
     private final LoggedEntries entries = new LoggedEntries(this);
     final LastWrites lastWrites = new LastWrites();
+    final TableChanges tableChanges = new TableChanges();
 
     @Nullable
     Object[] references = NO_REFERENCES;
@@ -201,6 +202,7 @@ abstract class EntryStack {
     /** Removes all entries. */
     final void clear() {
         lastWrites.clear();
+        tableChanges.clear();
         // A short log is cleared entry by entry. A long one is filled with nulls, and so is an incomplete last entry.
         int clearedSingly = referencesDone <= MAX_CLEARED_SINGLY ? referencesDone : 0;
         clearAllButUndos(clearedSingly);

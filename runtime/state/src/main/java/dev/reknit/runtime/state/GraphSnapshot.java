@@ -110,6 +110,18 @@ final class GraphSnapshot extends Several {
         return all.isEmpty() ? null : all.get(0).object();
     }
 
+    /** Returns the contents of a root that has only one codec, as a tracked collection does. */
+    Saved<?, ?> rootContents() {
+        return all.get(0);
+    }
+
+    /** Returns this snapshot without its {@link #rootContents}. */
+    GraphSnapshot withoutRoot() {
+        GraphSnapshot rest = new GraphSnapshot(all.subList(1, all.size()), unsaved, objects);
+        rest.watchedAt = watchedAt;
+        return rest;
+    }
+
     /** Returns this snapshot without some objects. */
     GraphSnapshot without(Set<Object> left) {
         return left.isEmpty()
@@ -169,7 +181,7 @@ final class GraphSnapshot extends Several {
      */
     GraphSnapshot withoutLogged() {
         List<Saved<?, ?>> contents = new ArrayList<>(all);
-        boolean differs = contents.removeIf(each -> each.object() instanceof TrackedCollection);
+        boolean differs = contents.removeIf(each -> each.object() instanceof TrackedCollection) || contents.isEmpty();
         for (int i = 0; i < contents.size(); i++) {
             Object object = contents.get(i).object();
             if (object instanceof Tracked || object.getClass().isArray()) {

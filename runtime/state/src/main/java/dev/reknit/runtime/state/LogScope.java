@@ -63,6 +63,9 @@ final class LogScope extends CopyingScope {
     /** Whether this scope, or an enclosing one, is that of a method with a timeout. */
     private boolean isTimed;
 
+    /** Whether this scope, or an enclosing one, is that of a read-only method. */
+    boolean isInReadOnly;
+
     /** The savepoint that this scope implements; null if this is the scope of a call. */
     private @Nullable ScopeSavepoint savepoint;
 
@@ -127,6 +130,7 @@ final class LogScope extends CopyingScope {
         isJournaled = false;
         isInRedoRecord = false;
         isTimed = plan.timedMethod() != null || (depth > 0 && log.scope(depth - 1).isTimed);
+        isInReadOnly = plan.readOnly() || (depth > 0 && log.scope(depth - 1).isInReadOnly);
         startPosition = log.mark();
         sectionsBefore = log.sections.count();
         heldLocksBefore = log.sections.heldCount();
@@ -504,6 +508,7 @@ final class LogScope extends CopyingScope {
             renewTouches(touched, copiedObjects);
         }
         log.rollback().runLogAgainTasks();
+        log.tableChanges.finish(failures, handsOver && depth > 0, log);
         if (depth > 0) {
             log.scope(depth - 1).redundant.nestedRolledBack();
             if (copiedObjects != null && handsOver) {

@@ -65,6 +65,9 @@ final class RevertedWrites {
             log.takeNumber(); // The stamp, which follows the level.
             return log.takeNumber();
         }
+        if (log.references[first] instanceof TableChange change) {
+            return change.before.key();
+        }
         if (undo == ArrayLog.ELEMENT) {
             return log.takeNumber();
         }

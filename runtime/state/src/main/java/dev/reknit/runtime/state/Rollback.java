@@ -22,6 +22,7 @@ final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
     private static final int MAX_PASSES = 100;
 
+    private final TableChanges tableChanges;
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> failures = List.of();
 
@@ -49,6 +50,10 @@ final class Rollback {
 
     /** All restore failures of a snapshot, and those of contents that depend on no keys, which a retry cannot fix. */
     private record Damaged(List<RestoreFailure> all, List<RestoreFailure> independent) {}
+
+    Rollback(TableChanges tableChanges) {
+        this.tableChanges = tableChanges;
+    }
 
     /**
      * Begins a rollback.
@@ -114,7 +119,10 @@ final class Rollback {
     }
 
     /** Restores the snapshot of the current entry. */
-    void restore(GraphSnapshot whole) {
+    void restore(GraphSnapshot logged) {
+        GraphSnapshot whole = logged.root() == null || left.contains(logged.root()) || ofTouches.contains(logged)
+                ? logged
+                : tableChanges.withoutTable(logged);
         snapshots.add(whole);
         GraphSnapshot snapshot = whole.without(left);
         restored += snapshot.objects() - 1; // undoLast() adds one more, for the entry.
@@ -153,6 +161,7 @@ final class Rollback {
 
     /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
     void repairTables() {
+        tableChanges.refill();
         if (!damaged.isEmpty()) {
             retryDamaged();
         }
@@ -162,6 +171,9 @@ final class Rollback {
             for (GraphSnapshot each : snapshots) {
                 needsPass |= each.without(left).rehashIfNeeded();
             }
+        }
+        if (!snapshots.isEmpty()) {
+            tableChanges.refill(); // Their keys may depend on the other tables.
         }
         if (separation != null) {
             separation.copies().restored();

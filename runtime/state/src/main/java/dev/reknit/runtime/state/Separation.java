@@ -10,6 +10,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,11 @@ final class Separation {
 
     /** Decides which entries and copies stay, and reverts the separated changes. The log is paused. */
     void decide(List<RestoreFailure> failures, List<Touch> touched) {
+        for (Section each : sections) { // The first section in a history has its lowest version.
+            if (each.history != null) {
+                later.computeIfAbsent(each.history, history -> history.ofOtherThreads(each.version));
+            }
+        }
         copies.decide(failures, touched);
         forEachInSection(this::examine);
         sections.forEach(this::examineChangedCopies);
@@ -234,9 +240,8 @@ final class Separation {
     }
 
     private LaterWrites laterWrites(Section section) {
-        LaterWrites others = section.history == null
-                ? new LaterWrites(0)
-                : later.computeIfAbsent(section.history, WriteHistory::ofOtherThreads);
+        LaterWrites others =
+                section.history == null ? new LaterWrites(0) : Objects.requireNonNull(later.get(section.history));
         if (locks.missing.containsKey(section.lock)) {
             UndoLog waiting = locks.missing.get(section.lock);
             if (waiting == null) {

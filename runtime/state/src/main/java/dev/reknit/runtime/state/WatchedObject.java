@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchedObject {
     final Object object;
     final ThreadTraits traits;
-    final List<WatchedSlot> slots = new ArrayList<>(1);
+    final List<WatchedSlot> slots;
 
     /** The map of a cache or concurrent map; otherwise null. */
     final @Nullable ConcurrentMap<Object, Object> map;
@@ -60,17 +60,36 @@ final class WatchedObject {
 
     boolean isGroupOpen;
 
-    WatchedObject(List<Saved<?, ?>> copy) {
+    /** Whether the window of another object has covered this one. */
+    boolean isInOtherGroup;
+
+    /** Whether opaque code needs no further window on this object, since a rollback restores it in any case. */
+    boolean isSettled;
+
+    /** Whether the group of this object has been examined for that. */
+    boolean isSettleTried;
+
+    /** The last traversal of {@link WatchedGroups} that has found this object. */
+    long traversal;
+
+    /** The object at which the first copy of this one has begun. */
+    final @Nullable Object snapshotRoot;
+
+    WatchedObject(List<Saved<?, ?>> copy, @Nullable Object snapshotRoot) {
+        this.snapshotRoot = snapshotRoot;
         object = copy.get(0).object();
         traits = ThreadTraits.of(object.getClass());
         map = traits.isConcurrent() && !(object instanceof Number) ? CacheCodec.mapOf(object) : null;
-        for (Saved<?, ?> each : slices(copy)) {
-            slots.add(new WatchedSlot(each));
+        List<Saved<?, ?>> slices = slices(copy);
+        WatchedSlot[] created = new WatchedSlot[slices.size()];
+        for (int i = 0; i < created.length; i++) {
+            created[i] = new WatchedSlot(slices.get(i));
         }
+        slots = List.of(created);
     }
 
     private List<Saved<?, ?>> slices(List<Saved<?, ?>> copy) {
-        if (traits.isJdk() || !(object instanceof Tracked)) {
+        if (traits.isJdk() || !OperandTraits.has(OperandTraits.of(object.getClass()), OperandTraits.TRACKED)) {
             return copy;
         }
         List<Saved<?, ?>> slices = new ArrayList<>();

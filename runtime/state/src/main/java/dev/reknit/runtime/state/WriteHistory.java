@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.state.LockSections.Section;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -121,10 +122,15 @@ final class WriteHistory {
         }
     }
 
-    /** Returns the writes of other threads that still stand. */
-    synchronized LaterWrites ofOtherThreads() {
+    /** Returns the writes of other threads that still stand, and were recorded after a version. */
+    synchronized LaterWrites ofOtherThreads(long since) {
         LaterWrites later = new LaterWrites(version - releases.size());
-        for (Release each : releases) {
+        Deque<Release> newer = new ArrayDeque<>(0);
+        for (Iterator<Release> each = releases.descendingIterator();
+                each.hasNext() && newer.size() < version - since; ) {
+            newer.addFirst(each.next());
+        }
+        for (Release each : newer) {
             if (!each.isUndone && each.thread != Thread.currentThread().getId()) {
                 later.add(each.writes, each.version);
             }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     /** Returns the number of entries. */
     abstract int count();
 
+    @Override
+    final KeyedTable newMutableKeys() {
+        return new HashedKeys<>(this);
+    }
+
     // ---- insertions, and the length of the table
 
     /** Returns the length of the hash table, or {@link TableLength#UNKNOWN}. */
@@ -84,6 +90,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
             noteInsertion(newSize);
         }
         if (mayHaveGrown(oldSize, newSize)) {
+            noteOutcome(key, log);
             reportBulkWrite(log);
         } else {
             reportWrite(key, log);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ConcurrentModificationException;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * cheaply, the recorder is invalidated, and the store compares all entries instead.
  *
  * <p>Each mutator logs first, then changes the table, and then calls {@code reportWrite}, which notifies the keeper if
- * no scope is open. If a key's hash code may change, {@code logsByKeyElseCopy} copies the whole collection and returns
- * false, so that no entry is logged.
+ * no scope is open. If a key's hash code may change, the superclass saves the key or the whole collection,
+ * and this class logs no entry.
  */
 final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** As returned by {@link LinkIndex#indexOf} for an entry that it lacks. */
@@ -61,6 +62,11 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     @Override
     boolean keepsItsPlace(Object key) {
         return KeyTypes.hasIdentityHash(key) || super.keepsItsPlace(key);
+    }
+
+    @Override
+    KeyedTable newMutableKeys() {
+        return new LinkedKeys<>(this);
     }
 
     // ---- reading
@@ -120,7 +126,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         noteKey(key, log);
         noteValue(key, value);
         Link<K, V> link = new Link<>(this, key, value);
-        if (log != null && logsByKeyElseCopy(log)) {
+        if (log != null && logsElseSave(key, /* expected= */ null, log)) {
             ChainUndo.logAbsent(this, key, log);
         }
         try {
@@ -194,15 +200,20 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
         UndoLog log = UndoLog.current();
-        if (log != null && logsByKeyElseCopy(log)) {
+        if (log != null && logsElseSave(link.key, link, log)) {
             ChainUndo.logPresent(this, link, mayMove, log);
         }
         return log;
     }
 
+    /** A key that has changed may no longer lead to the entry that is about to be written. */
+    private boolean logsElseSave(K key, @Nullable Link<K, V> expected, UndoLog log) {
+        return hasMutableKeys() && find(key) == expected ? logsByKeyElseSave(key, log) : logsByKeyElseCopy(log);
+    }
+
     /** Logs an entry before its value is set. The entry may have been removed from the table. */
     void saveBeforeChange(Link<K, V> link, UndoLog log) {
-        if (logsByKeyElseCopy(log)) {
+        if (logsElseSave(link.key, link, log)) {
             if (find(link.key) == link) {
                 ChainUndo.logPresent(this, link, /* mayMove= */ false, log);
             } else {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * also notifies the keeper of writes outside of scopes. A set counts as a map without values.
  *
  * <p><b>Hashes.</b> Changes can be undone one by one only while each key keeps the hash code that it was inserted with.
- * Once an <i>unstable</i> key, whose hash code may change, has been inserted, a scope copies the whole map on first
- * access, and logs nothing else.
+ * If the first key is <i>unstable</i>, so that its hash code may change, a {@link KeyedTable} logs the changes. If only
+ * a later key is, a scope copies the whole map on first access, and logs nothing else.
  *
  * <p><b>Contents.</b> Once a key or value that cannot log its own changes has been inserted
  * ({@link CopyRules#isCopied}), each such object is copied for a rollback before it is returned, or reported to the
@@ -61,6 +62,13 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Whether any of the four flags above is set, so that a read of a plain map tests only one field. */
     private boolean tracksReturned;
 
+    /** Whether any key has been inserted. */
+    private boolean hasHadKeys;
+
+    /** Null unless the first key was unstable and tracked. */
+    @Nullable
+    KeyedTable mutableKeys;
+
     MapContents() {}
 
     /** Creates the instance for a copy of the map. */
@@ -72,10 +80,17 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         untrackedKeys = from.untrackedKeys;
         untrackedValues = from.untrackedValues;
         tracksReturned = from.tracksReturned;
+        hasHadKeys = from.hasHadKeys;
     }
 
     /** The map or set. */
     abstract Marked collection();
+
+    /** Returns a value for {@link #mutableKeys}; null if this kind of map has none. */
+    @Nullable
+    KeyedTable newMutableKeys() {
+        return null;
+    }
 
     /** All keys. */
     abstract @Nullable Object[] keys();
@@ -95,9 +110,17 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      * since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
+        noteOutcome(key, log);
         noteWriter(collection(), log);
         if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection(), key);
+        }
+    }
+
+    /** Called after an operation for which a key was saved, also if it has changed nothing. */
+    final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
+        if (mutableKeys != null && log != null) {
+            mutableKeys.changed(key, log);
         }
     }
 
@@ -136,7 +159,15 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 unstable |= !stable && !isValueRecord;
                 untrackedKeys |= untracked && !isValueRecord;
                 tracksReturned = true;
+                if (unstable && !untracked && !hasHadKeys && !untrackedValues) {
+                    mutableKeys = newMutableKeys();
+                } else if (untracked && mutableKeys != null) {
+                    mutableKeys.note(key);
+                }
             }
+        }
+        if (!hasHadKeys) {
+            hasHadKeys = true;
         }
     }
 
@@ -155,13 +186,21 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (CopyRules.isCopied(value)) {
                 untrackedValues = true;
                 tracksReturned = true;
+                if (mutableKeys != null) {
+                    mutableKeys.note(value);
+                }
             } else {
                 lastPlainValueClass = value.getClass();
             }
         }
     }
 
-    /** Returns whether the running call must copy the whole map instead of logging single keys. */
+    /** Returns whether the running call must copy the whole map before it reads from it. */
+    private boolean isCopiedOnRead(UndoLog log) {
+        return (mutableKeys == null || !mutableKeys.logsKeys(log)) && hasUnstableKeys();
+    }
+
+    /** Returns whether the running call cannot rely on the hash codes of the keys. */
     final boolean hasUnstableKeys() {
         return (unstable && Births.logs(collection())) || (unstableIfReplayable && UndoLog.repeatable() != null);
     }
@@ -185,6 +224,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         boolean removed = view.remove(element);
         if (removed) {
             reportWrite(key, log);
+        } else {
+            noteOutcome(key, log);
         }
         return removed;
     }
@@ -192,7 +233,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Removes the element that a JDK iterator returned last. */
     void remove(@Nullable Object key, Iterator<?> iterator) {
         UndoLog log = UndoLog.current();
-        if (log != null) {
+        if (log != null && mutableKeys != null && hasUnstableKeys()) {
+            mutableKeys.saveStored(key, /* value= */ null, log); // A map is copied, since the value is unknown.
+        } else if (log != null) {
             saveBeforeRemoval(key, log);
         }
         iterator.remove();
@@ -243,9 +286,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         return object;
     }
 
-    /** The caller may change an unstable key that it has read, so even a read copies a map with such keys. */
+    /** The caller may change an unstable key that it has read, so even a read may copy a map with such keys. */
     private void copyForRollback(@Nullable Object object, UndoLog log) {
-        if (hasUnstableKeys()) {
+        if (isCopiedOnRead(log)) {
             copyWholeMap(log);
         } else {
             UndoLog.reach(collection(), object, log); // Copies it for a rollback, if it is untracked.
@@ -293,7 +336,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     private void trackKeysInScope(UndoLog log) {
-        if (hasUnstableKeys()) {
+        if (isCopiedOnRead(log)) {
             copyWholeMap(log);
         } else if (untrackedKeys) {
             copyEachForRollback(keys(), log);
@@ -302,7 +345,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     private void trackValuesInScope(UndoLog log) {
-        if (hasUnstableKeys()) {
+        if (isCopiedOnRead(log)) {
             copyWholeMap(log);
         } else if (untrackedValues) {
             copyEachForRollback(values(), log);
@@ -318,6 +361,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Copies the map, with all keys and values. */
     final void copyWholeMap(UndoLog log) {
-        log.copy(collection());
+        if (mutableKeys != null) {
+            mutableKeys.copy(log);
+        } else {
+            log.copy(collection());
+        }
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The logging of a map or set that is not thread-safe: before a change, it logs the key's current mapping. Subclasses
  * provide the operations of the underlying JDK class, which log nothing. A map with <i>unstable</i> keys, whose hash
- * codes may change, is copied whole, not logged by key.
+ * codes may change, is logged by its {@link #mutableKeys}, or copied whole.
  */
 abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> extends MapContents<K, V> {
     MapLog() {}
@@ -38,7 +38,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     /** Logs a key's mapping before an entry is created or its value is replaced. */
     final void saveValue(@Nullable Object key, UndoLog log) {
         if (hasUnstableKeys()) {
-            copyWholeMap(log);
+            saveUnstable(key, log);
         } else {
             save(key, /* removes= */ false, log);
         }
@@ -47,16 +47,24 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     /** Logs a key's mapping, with the stored key object, before a change that may remove it. */
     final void saveEntry(@Nullable Object key, UndoLog log) {
         if (hasUnstableKeys()) {
-            copyWholeMap(log);
+            saveUnstable(key, log);
         } else {
             save(key, /* removes= */ true, log);
         }
     }
 
-    /** Copies a key's value if necessary, before it is returned within a scope. */
+    private void saveUnstable(@Nullable Object key, UndoLog log) {
+        if (mutableKeys != null) {
+            mutableKeys.save(key, log);
+        } else {
+            copyWholeMap(log);
+        }
+    }
+
+    /** Copies a key's value if necessary, before a function receives it. That may change an unstable key, so such a key is saved now. */
     final void copyValueIfUntracked(@Nullable Object key, UndoLog log) {
         if (hasUnstableKeys()) {
-            copyWholeMap(log);
+            saveUnstable(key, log);
         } else if (hasUntrackedValues()) {
             UndoLog.reach(get(key), log); // Copies it for a rollback, if it is untracked.
         }
@@ -105,7 +113,9 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     @Override
     void saveBeforeSetValue(Map.Entry<K, V> entry, UndoLog log) {
-        if (hasUnstableKeys()) {
+        if (mutableKeys != null && hasUnstableKeys() && isAttached(entry)) {
+            mutableKeys.save(entry.getKey(), log);
+        } else if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else if (isAttached(entry)) {
             save(entry.getKey(), /* removes= */ false, log);

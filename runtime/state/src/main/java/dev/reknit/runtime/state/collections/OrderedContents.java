@@ -3,14 +3,16 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares a sorted or linked map or set for a rollback. It logs each key before a change, or copies the whole
- * collection if it has ever held an <i>unstable</i> key, whose hash code or order may change. It also copies returned
+ * Prepares a sorted or linked map or set for a rollback. It logs each key before a change. If the first key is
+ * <i>unstable</i>, so that its hash code or order may change, a {@link KeyedTable} does that; if only a later key is,
+ * the whole collection is copied. It also copies returned
  * keys and values that cannot log their own changes. Outside of scopes, it notifies the keeper instead. The collection
  * shares this object with its views, iterators and entries, which all call it before they change or return anything.
  *
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 abstract class OrderedContents<K> extends SpliceSource {
     private Marked collection;
 
-    /** Whether a key's hash code or order may change, in which case the whole collection is copied. */
+    /** Whether a key's hash code or order may change. */
     private boolean unstable;
 
     /**
@@ -49,6 +51,12 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** A one-entry cache: the last class of a value that was found to need no copy. */
     private @Nullable Class<?> lastPlainValueClass;
+
+    /** Whether any key, or a value that a call must copy, has been inserted. */
+    private boolean hasHadContents;
+
+    /** Null unless the first key was tracked, and it or the comparator is unstable. */
+    private @Nullable KeyedTable mutableKeys;
 
     OrderedContents(Marked collection) {
         this.collection = collection;
@@ -77,6 +85,8 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Returns the number of keys. */
     abstract int size();
 
+    abstract KeyedTable newMutableKeys();
+
     /** Notes that the order of the keys may change, because a key or the comparator is mutable. */
     final void noteUnstableOrder() {
         unstable = true;
@@ -92,9 +102,15 @@ abstract class OrderedContents<K> extends SpliceSource {
         return unstable || (unstableIfReplayable && UndoLog.repeatable() != null);
     }
 
-    /** Classifies a key before it is inserted. The first unstable key makes an open scope copy the collection. */
+    /** Classifies a key before it is inserted. An unstable key after others makes an open scope copy the collection. */
     final void noteKey(K key, @Nullable UndoLog log) {
         UndoLog.given(key); // Recorded if recovery will replay the running call.
+        if (!hasHadContents) {
+            hasHadContents = true;
+            chooseByFirstKey(key);
+        } else if (mutableKeys != null) {
+            mutableKeys.note(key);
+        }
         if (unstable || key == null || key.getClass() == lastStableKeyClass) {
             return; // The key cannot change any flag.
         }
@@ -108,10 +124,16 @@ abstract class OrderedContents<K> extends SpliceSource {
             unstableIfReplayable = true;
             tracksReturned = true;
         } else {
-            if (log != null && Births.logs(collection, log)) {
+            if (log != null && mutableKeys == null && Births.logs(collection, log)) {
                 log.copy(collection);
             }
             noteUnstableOrder();
+        }
+    }
+
+    private void chooseByFirstKey(K key) {
+        if ((unstable || !(CopyRules.isStable(key) || keepsItsPlace(key))) && !CopyRules.isCopied(key)) {
+            mutableKeys = newMutableKeys();
         }
     }
 
@@ -120,9 +142,17 @@ abstract class OrderedContents<K> extends SpliceSource {
      * change, since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
+        noteOutcome(key, log);
         noteWriter(collection, log);
         if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection, key);
+        }
+    }
+
+    /** Called after an operation for which a key was saved, also if it has changed nothing. */
+    final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
+        if (mutableKeys != null && log != null) {
+            mutableKeys.changed(key, log);
         }
     }
 
@@ -143,6 +173,11 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Classifies an inserted value. Must be called before the value is returned to anyone. */
     final void noteValue(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
+        if (mutableKeys != null) {
+            mutableKeys.note(value);
+        } else if (!hasHadContents && value != null) {
+            hasHadContents = CopyRules.isCopied(value) && !CopyRules.isRecordOfValues(value);
+        }
         if (!tracksReturned && value != null && value.getClass() != lastPlainValueClass) {
             if (CopyRules.isCopied(value)) {
                 tracksReturned = true;
@@ -154,19 +189,49 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Logs a key before its mapping is changed or removed. */
     final void saveBeforeChange(K key, @Nullable UndoLog log) {
-        if (log != null && logsByKeyElseCopy(log)) {
+        if (log != null && logsByKeyElseSave(key, log)) {
             save(key, log);
         }
     }
 
     /** Logs a key before a change, when the caller knows whether it is present. */
     final void saveBeforeChange(K key, boolean present, @Nullable UndoLog log) {
-        if (log != null && logsByKeyElseCopy(log)) {
+        if (log != null && logsByKeyElseSave(key, log)) {
             if (present) {
                 save(key, log);
             } else {
                 saveAbsent(key, log);
             }
+        }
+    }
+
+    /** Logs an entry that is changed or removed without a lookup. {@code value} is null if it is not known. */
+    final void saveBeforeChangeOfStored(K key, @Nullable Object value, @Nullable UndoLog log) {
+        if (log != null && mutableKeys != null && Births.logs(collection, log)) {
+            mutableKeys.saveStored(key, value, log);
+        } else {
+            saveBeforeChange(key, log);
+        }
+    }
+
+    final boolean hasMutableKeys() {
+        return mutableKeys != null;
+    }
+
+    /** Like {@link #logsByKeyElseCopy}, for a change of the entry that the lookup of a key finds. */
+    final boolean logsByKeyElseSave(K key, UndoLog log) {
+        if (mutableKeys != null && Births.logs(collection, log)) {
+            mutableKeys.save(key, log);
+            return false;
+        }
+        return logsByKeyElseCopy(log);
+    }
+
+    private void copy(UndoLog log) {
+        if (mutableKeys != null) {
+            mutableKeys.copy(log);
+        } else {
+            log.copy(collection);
         }
     }
 
@@ -177,7 +242,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
         boolean copies = hasUnstableKeys();
         if (copies) {
-            log.copy(collection);
+            copy(log);
         }
         return !copies;
     }
@@ -215,8 +280,10 @@ abstract class OrderedContents<K> extends SpliceSource {
     private void copyOrReport(@Nullable Object object) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            if (hasUnstableKeys() && Births.logs(collection, log)) {
-                log.copy(collection);
+            if (hasUnstableKeys()
+                    && (mutableKeys == null || !mutableKeys.logsKeys(log))
+                    && Births.logs(collection, log)) {
+                copy(log);
             }
             UndoLog.reach(collection, object, log); // Copies it for a rollback, if it is untracked.
             Keeper.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
@@ -225,9 +292,13 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** As {@link #reportWrite}, for use in the result of a successful change. Returns true. */
-    final boolean reportSuccess(@Nullable Object key, @Nullable UndoLog log) {
-        reportWrite(key, log);
-        return true;
+    /** Reports the outcome of an operation, and returns whether that has changed the collection. */
+    final boolean report(boolean isChanged, @Nullable Object key, @Nullable UndoLog log) {
+        if (isChanged) {
+            reportWrite(key, log);
+        } else {
+            noteOutcome(key, log);
+        }
+        return isChanged;
     }
 }

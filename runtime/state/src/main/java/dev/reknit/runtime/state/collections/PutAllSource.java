@@ -20,7 +20,7 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
     /** Logs each key within a scope; otherwise null. */
     private final @Nullable Consumer<K> beforeInsert;
 
-    /** Reports each key of a published map to the keeper outside a scope; otherwise null. */
+    /** Receives each key of a published map after its insertion; otherwise null. */
     private final @Nullable Consumer<K> afterInsert;
 
     /** Creates the source for a map that needs no logging or report for each key, such as a new one. */
@@ -33,7 +33,7 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
             MapLog<K, V> map, Map<? extends K, ? extends V> from, @Nullable UndoLog log) {
         return log == null
                 ? new PutAllSource<>(map, from, null, key -> map.reportWrite(key, /* log= */ null))
-                : new PutAllSource<>(map, from, key -> map.saveValue(key, log), null);
+                : new PutAllSource<>(map, from, key -> map.saveValue(key, log), key -> map.noteOutcome(key, log));
     }
 
     private PutAllSource(

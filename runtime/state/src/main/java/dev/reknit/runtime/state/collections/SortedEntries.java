@@ -89,7 +89,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         public V setValue(V value) {
             contents.noteValue(entry.getKey(), value);
             UndoLog log = UndoLog.current();
-            contents.saveBeforeChange(entry.getKey(), log);
+            contents.saveBeforeChangeOfStored(entry.getKey(), entry.getValue(), log);
             V old = entry.setValue(value);
             contents.reportWrite(entry.getKey(), log);
             return contents.trackReturned(old);
@@ -141,7 +141,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             }
             K key = removed.getKey(); // Read the key before the removal, which may reuse this entry for another key.
             UndoLog log = UndoLog.current();
-            contents.saveBeforeChange(key, log);
+            contents.saveBeforeChangeOfStored(key, removed.getValue(), log);
             entries.remove();
             contents.reportWrite(key, log);
             last = null;

@@ -37,7 +37,7 @@ final class SortedKeyIterator<E> implements Iterator<E> {
     public void remove() {
         UndoLog log = UndoLog.current();
         if (removable) { // Otherwise the JDK's iterator throws below.
-            contents.saveBeforeChange(last, log);
+            contents.saveBeforeChangeOfStored(last, /* value= */ null, log);
         }
         keys.remove();
         contents.reportWrite(last, log);

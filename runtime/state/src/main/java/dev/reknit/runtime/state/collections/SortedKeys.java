@@ -76,7 +76,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         UndoLog log = UndoLog.current();
         contents.noteKey(element, log);
         saveBeforeChange(element, log);
-        return view.add(element) && contents.reportSuccess(element, log);
+        return contents.report(view.add(element), element, log);
     }
 
     /**
@@ -94,7 +94,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         saveBeforeChange((E) element, log);
-        return view.remove(element) && contents.reportSuccess(element, log);
+        return contents.report(view.remove(element), element, log);
     }
 
     @Override
@@ -110,7 +110,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E pollLogged(E next, boolean first) {
         UndoLog log = UndoLog.current();
-        contents.saveBeforeChange(next, log);
+        contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? view.pollFirst() : view.pollLast();
         contents.reportWrite(next, log);
         return contents.trackReturned(polled);

@@ -141,7 +141,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
             return null;
         }
         UndoLog log = UndoLog.current();
-        contents.saveBeforeChange(next.getKey(), log);
+        contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();
         contents.reportWrite(next.getKey(), log);
         return contents.trackReturnedEntry(polled);

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * variable {@code log} is the thread's undo log, which is null outside a scope.
  *
  * <ol>
- *   <li>The {@code note} methods classify the new key and value. If a key's hash code may change, scopes copy the whole
- *       map from then on. An untracked value, such as a date, is copied whenever a scope first gets it from
+ *   <li>The {@code note} methods classify the new key and value. If a key's hash code may change, {@link MapContents}
+ *       says how the map is saved. An untracked value, such as a date, is copied whenever a scope first gets it from
  *       {@code trackReturned}. A value that a function computes is noted after the change, when it is known.
  *   <li>Within a scope, {@code saveValue} logs the old mapping, or {@code saveEntry} if the key may be removed.
  *       Both also copy an untracked old value, so a mutator returns that value without {@code trackReturned}. A
@@ -171,6 +171,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         boolean removed = super.remove(key, value);
         if (removed) {
             entries.reportWrite(key, log);
+        } else {
+            entries.noteOutcome(key, log);
         }
         return removed;
     }
@@ -195,6 +197,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         boolean replaced = super.replace(key, expected, value);
         if (replaced) {
             entries.reportWrite(key, log);
+        } else {
+            entries.noteOutcome(key, log);
         }
         return replaced;
     }
@@ -291,7 +295,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         return (first, second) -> {
             entries.copyValueIfUntracked(key, log);
             V value = remapping.apply(first, second);
-            if (value == null) {
+            if (entries.mutableKeys != null && entries.hasUnstableKeys()) {
+                entries.mutableKeys.confirm(key, log);
+            } else if (value == null) {
                 entries.saveEntry(key, log);
             } else {
                 entries.saveValue(key, log);

@@ -77,7 +77,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         }
     }
 
-    /** Makes scopes copy the whole map if the comparator is mutable. */
+    /** Notes a comparator that is mutable. */
     private void checkComparator() {
         if (!CopyRules.isStable(comparator())) {
             contents.noteUnstableOrder();
@@ -97,7 +97,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     }
 
     /** Returns the superclass's view of the whole map, which does not call the methods that are overridden here. */
-    private NavigableMap<K, V> raw() {
+    NavigableMap<K, V> raw() {
         return super.descendingMap().descendingMap();
     }
 
@@ -124,9 +124,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V present = super.putIfAbsent(key, value);
-        if (present == null) {
-            contents.reportWrite(key, log);
-        }
+        contents.report(present == null, key, log);
         return contents.trackReturned(present);
     }
 
@@ -144,9 +142,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.saveBeforeChange((K) key, log);
         int before = size();
         V removed = super.remove(key);
-        if (size() != before) {
-            contents.reportWrite(key, log);
-        }
+        contents.report(size() != before, key, log);
         return contents.trackReturned(removed);
     }
 
@@ -156,9 +152,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
-        if (replaced) {
-            contents.reportWrite(key, log);
-        }
+        contents.report(replaced, key, log);
         return replaced;
     }
 
@@ -168,9 +162,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         V old = super.replace(key, value);
-        if (old != null || super.containsKey(key)) {
-            contents.reportWrite(key, log);
-        }
+        contents.report(old != null || super.containsKey(key), key, log);
         return contents.trackReturned(old);
     }
 
@@ -184,6 +176,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
             contents.saveBeforePut(key, log);
         }
         if (present != null) {
+            contents.noteOutcome(key, log);
             return contents.trackReturned(present);
         }
         V value = super.computeIfAbsent(key, function);
@@ -198,9 +191,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.saveBeforeChange(key, log);
         int before = size();
         V value = super.computeIfPresent(key, trackingOldValue(function));
-        if (value != null || size() != before) {
-            contents.reportWrite(key, log);
-        }
+        contents.report(value != null || size() != before, key, log);
         return trackComputed(key, value);
     }
 
@@ -283,7 +274,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
             return null;
         }
         UndoLog log = UndoLog.current();
-        contents.saveBeforeChange(next.getKey(), log);
+        contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? super.pollFirstEntry() : super.pollLastEntry();
         contents.reportWrite(next.getKey(), log);
         return contents.trackReturnedEntry(polled);

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
@@ -66,6 +67,11 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         int size() {
             return TrackedTreeSet.this.size();
         }
+
+        @Override
+        KeyedTable newMutableKeys() {
+            return new TreeKeys<>(this, raw());
+        }
     };
 
     /** Creates an empty set in natural order. */
@@ -115,7 +121,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public boolean add(E element) {
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(element, log);
-        return super.add(element) && contents.reportSuccess(element, log);
+        return contents.report(super.add(element), element, log);
     }
 
     @Override
@@ -132,7 +138,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange((E) element, log);
-        return super.remove(element) && contents.reportSuccess(element, log);
+        return contents.report(super.remove(element), element, log);
     }
 
     @Override
@@ -171,7 +177,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
         UndoLog log = UndoLog.current();
-        contents.saveBeforeChange(next, log);
+        contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? super.pollFirst() : super.pollLast();
         contents.reportWrite(next, log);
         return contents.trackReturned(polled);

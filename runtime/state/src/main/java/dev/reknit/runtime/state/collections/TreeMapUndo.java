@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
@@ -34,6 +35,11 @@ abstract class TreeMapUndo extends CollectionUndo {
             @Override
             int size() {
                 return map.size();
+            }
+
+            @Override
+            KeyedTable newMutableKeys() {
+                return new TreeKeys<>(this, map.raw().navigableKeySet());
             }
         };
     }

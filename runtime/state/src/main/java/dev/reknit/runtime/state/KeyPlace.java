@@ -1,0 +1,36 @@
+package dev.reknit.runtime.state;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the lookup of a key has found in a {@link KeyedTable}: the entry, or the place at which it would be inserted.
+ *
+ * @param key the stored key object if it is present; otherwise the one that was looked up
+ * @param value null in a set, and for an absent key
+ * @param hash the hash code of the key; 0 in a sorted collection
+ * @param previous the key before this place in a sorted or linked collection, or {@link #NONE}
+ * @param next the key after it, or {@link #NONE}
+ */
+public record KeyPlace(
+        boolean isPresent,
+        @Nullable Object key,
+        @Nullable Object value,
+        int hash,
+        @Nullable Object previous,
+        @Nullable Object next) {
+    /** Stands for a missing neighbour, since null may be a key. */
+    public static final Object NONE = new Object();
+
+    /** Compares by identity, and so runs no application code. */
+    boolean isSame(KeyPlace other) {
+        return isPresent == other.isPresent
+                && key == other.key
+                && value == other.value
+                && hash == other.hash
+                && hasSameNeighbours(other);
+    }
+
+    boolean hasSameNeighbours(KeyPlace other) {
+        return previous == other.previous && next == other.next;
+    }
+}

@@ -1,0 +1,232 @@
+package dev.reknit.runtime.state;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link KeyedTable}s that one thread's outermost call has changed, and those that its rollback must refill. */
+final class TableChanges {
+    /** A table is copied after this many changes, and one more for every {@link #KEYS_PER_CHANGE} of its keys. */
+    private static final int FREE_CHANGES = 256;
+
+    private static final int KEYS_PER_CHANGE = 4;
+
+    /** By collection; null if there are none. */
+    private @Nullable Map<Object, Use> uses;
+
+    /** The tables that the running rollback restores when it has undone all entries. */
+    private final List<Use> deferred = new ArrayList<>(0);
+
+    private static final class Use {
+        final KeyedTable table;
+
+        @Nullable
+        TableChange newest;
+
+        int changes;
+        boolean isCopied;
+
+        /** The contents that the rollback restores, unless it has a draft of them; null if the table is not deferred. */
+        @Nullable
+        Saved<?, ?> copy;
+
+        @Nullable
+        TableDraft draft;
+
+        boolean isRefilled;
+
+        Use(KeyedTable table) {
+            this.table = table;
+        }
+    }
+
+    /** A read-only call needs a copy, since it may revert its changes in any order. */
+    static boolean mayLog(UndoLog log) {
+        return !log.births.mayBeReplayed() && !log.scopes().innermost().isInReadOnly;
+    }
+
+    private Use of(KeyedTable table) {
+        uses = uses == null ? new IdentityHashMap<>(2) : uses;
+        return uses.computeIfAbsent(table.collection(), any -> new Use(table));
+    }
+
+    private @Nullable Use find(@Nullable Object collection) {
+        return uses == null ? null : uses.get(collection);
+    }
+
+    // ---- logging
+
+    /** Logs the place of a key. Returns false if the table should be copied instead. */
+    boolean add(KeyedTable table, @Nullable Object key, KeyPlace place, UndoLog log) {
+        Use use = of(table);
+        if (++use.changes > FREE_CHANGES + table.size() / KEYS_PER_CHANGE) {
+            return false;
+        }
+        TableChange change = new TableChange(table, key, place, use.newest, log.epoch());
+        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
+        log.put(change);
+        log.end(TableChange.UNDO);
+        use.newest = change;
+        if (use.isCopied) {
+            countIfRedundant(table.collection(), log);
+        }
+        return true;
+    }
+
+    private static void countIfRedundant(Object collection, UndoLog log) {
+        for (int i = log.depth() - 2; i >= 0; i--) {
+            if (log.scope(i).hasCopied(collection)) {
+                log.scope(i).redundant.savedAgain(/* references= */ 2);
+                return;
+            }
+        }
+    }
+
+    boolean isPending(KeyedTable table, KeyPlace place) {
+        TableChange change = of(table).newest;
+        return change != null && !change.isComplete && change.before.isSame(place);
+    }
+
+    void complete(KeyedTable table, @Nullable Object key, UndoLog log) {
+        Use use = find(table.collection());
+        TableChange change = use == null ? null : use.newest;
+        if (use != null && change != null && !change.isComplete && change.given == key && change.stamp == log.epoch()) {
+            change.complete(log);
+            while (use.newest != null && use.newest.isCancelled) {
+                use.newest = use.newest.older;
+            }
+        }
+    }
+
+    void copying(KeyedTable table, UndoLog log) {
+        Use use = mayLog(log) ? of(table) : find(table.collection());
+        if (use != null) {
+            use.newest = null;
+            use.changes = 0;
+            use.isCopied = true;
+        }
+    }
+
+    /** Returns whether a collection is copied only for a bulk change, which costs its size in any case. */
+    boolean logsKeys(@Nullable Object collection, UndoLog log) {
+        Use use = find(collection);
+        return use != null && use.table.logsKeys(log);
+    }
+
+    // ---- rollback
+
+    /** Keeps later changes from cancelling one that is undone. */
+    void forgetNewest(KeyedTable table) {
+        of(table).newest = null;
+    }
+
+    boolean hasDraft(KeyedTable table) {
+        return of(table).copy != null;
+    }
+
+    /** Returns the entries that a table would have at this point of the rollback. */
+    TableDraft draft(KeyedTable table) {
+        Use use = of(table);
+        if (use.copy == null) {
+            Object collection = table.collection();
+            JdkCodecs family =
+                    collection instanceof Map ? JdkCodecs.MAP : table.isSorted() ? JdkCodecs.ORDERED : JdkCodecs.HASHED;
+            defer(use, Objects.requireNonNull(Touch.read(family.codec(), collection, /* isPart= */ true)));
+        }
+        use.draft = use.draft == null ? new TableDraft(Objects.requireNonNull(use.copy)) : use.draft;
+        return use.draft;
+    }
+
+    /** Takes over the copy of a table, to which older changes may have to be applied. Returns the rest of a snapshot. */
+    GraphSnapshot withoutTable(GraphSnapshot snapshot) {
+        Use use = find(snapshot.root());
+        if (use == null) {
+            return snapshot;
+        }
+        defer(use, snapshot.rootContents());
+        return snapshot.withoutRoot();
+    }
+
+    private void defer(Use use, Saved<?, ?> copy) {
+        if (use.copy == null) {
+            deferred.add(use);
+        }
+        use.copy = copy;
+        use.draft = null;
+    }
+
+    /** Restores the deferred tables. The keys of one may depend on another, so they form one snapshot. */
+    void refill() {
+        if (deferred.isEmpty()) {
+            return;
+        }
+        List<Saved<?, ?>> copies = new ArrayList<>();
+        for (Use each : deferred) {
+            Saved<?, ?> copy = each.draft != null ? each.draft.toCopy() : Objects.requireNonNull(each.copy);
+            if (each.draft != null || !copy.isUnchanged()) {
+                copy.write();
+                each.isRefilled = true;
+            }
+            defer(each, copy);
+            copies.add(copy);
+        }
+        // A tree in another order is no failure, so finish() looks for missing keys instead.
+        List<RestoreFailure> unused = new GraphSnapshot(copies, List.of(), 0).restore();
+    }
+
+    /** Ends a rollback, and reports the tables that have lost keys, which happens if two keys are equal now. */
+    void finish(List<RestoreFailure> failures, boolean handsOver, UndoLog log) {
+        while (!deferred.isEmpty()) {
+            Use use = deferred.remove(deferred.size() - 1);
+            Saved<?, ?> copy = Objects.requireNonNull(use.copy);
+            boolean isRefilled = use.isRefilled;
+            use.copy = null;
+            use.isRefilled = false;
+            boolean hasLost = use.table.size() < TableDraft.keysOf(copy).length;
+            if (hasLost) {
+                failures.add(RestoreFailure.of(copy.place(), copy.failure()));
+            }
+            if (isRefilled && handsOver && !log.scopes().mayBeReplayed(log.depth() - 1)) {
+                log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
+                log.put(use.table.collection());
+                log.put(hasLost ? copy : null);
+                log.end(Refilled.UNDO);
+            }
+        }
+    }
+
+    void clear() {
+        if (uses != null) {
+            uses = null;
+            deferred.clear();
+        }
+    }
+
+    /** A nested rollback has placed the keys by values that the rollback of the enclosing call may change again. */
+    private static final class Refilled extends Undo {
+        static final Undo UNDO = new Refilled();
+
+        @Override
+        protected void undo(UndoLog log) {
+            Object withLostKeys = log.takeReference();
+            Use use = Objects.requireNonNull(log.tableChanges.find(log.takeReference()));
+            if (withLostKeys instanceof Saved<?, ?> copy) {
+                log.tableChanges.defer(use, copy);
+            }
+            TableDraft unused = log.tableChanges.draft(use.table);
+        }
+
+        @Override
+        protected boolean commutes() {
+            return true;
+        }
+
+        @Override
+        public String toString() {
+            return "the keys of a map or set";
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.reknit.runtime.state.collections;
+
+import dev.reknit.runtime.state.KeyPlace;
+import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.Marked;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The mutable keys of a {@code HashMap} or {@code HashSet}. */
+final class HashedKeys<K extends @Nullable Object, V extends @Nullable Object> extends KeyedTable {
+    private final HashTableLog<K, V> table;
+
+    HashedKeys(HashTableLog<K, V> table) {
+        this.table = table;
+    }
+
+    @Override
+    protected Marked collection() {
+        return table.collection();
+    }
+
+    @Override
+    protected int size() {
+        return table.count();
+    }
+
+    @Override
+    protected KeyPlace locate(@Nullable Object key) {
+        V value = table.get(key);
+        boolean isPresent = value != null || table.has(key);
+        return new KeyPlace(
+                isPresent,
+                isPresent ? table.storedKey(key) : key,
+                value,
+                Objects.hashCode(key),
+                KeyPlace.NONE,
+                KeyPlace.NONE);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The key and value came from this table.
+    protected boolean restore(KeyPlace place) {
+        if (place.isPresent()) {
+            table.restoreEntry((K) place.key(), (V) place.value());
+        } else {
+            table.undoInsertion(place.key());
+        }
+        return true;
+    }
+}

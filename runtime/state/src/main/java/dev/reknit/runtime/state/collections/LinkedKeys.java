@@ -1,0 +1,64 @@
+package dev.reknit.runtime.state.collections;
+
+import dev.reknit.runtime.state.KeyPlace;
+import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.Marked;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The mutable keys of a {@code LinkedHashMap} or {@code LinkedHashSet}. */
+final class LinkedKeys<K, V> extends KeyedTable {
+    private final LinkedHashTable<K, V> chain;
+
+    LinkedKeys(LinkedHashTable<K, V> chain) {
+        this.chain = chain;
+    }
+
+    @Override
+    protected Marked collection() {
+        return chain.collection();
+    }
+
+    @Override
+    protected int size() {
+        return chain.size();
+    }
+
+    @Override
+    protected KeyPlace locate(@Nullable Object key) {
+        Link<K, V> link = chain.find(key);
+        return link == null
+                ? new KeyPlace(false, key, null, Objects.hashCode(key), KeyPlace.NONE, KeyPlace.NONE)
+                : new KeyPlace(
+                        true, link.key, link.value, Objects.hashCode(key), keyOf(link.before), keyOf(link.after));
+    }
+
+    private static Object keyOf(@Nullable Link<?, ?> link) {
+        return link == null ? KeyPlace.NONE : link.key;
+    }
+
+    @Override
+    @SuppressWarnings({"unchecked", "NullAway"}) // The key and value came from this table, and may be null.
+    protected boolean restore(KeyPlace place) {
+        K key = (K) place.key();
+        V value = (V) place.value();
+        if (!place.isPresent()) {
+            chain.drop(key);
+            return true;
+        }
+        Link<K, V> link = chain.find(key);
+        Link<K, V> next;
+        try {
+            next = place.next() == KeyPlace.NONE ? null : chain.find(place.next());
+        } catch (RuntimeException changedKey) {
+            return false;
+        }
+        Link<K, V> previous = next == null ? chain.last() : next.before;
+        previous = previous != null && previous == link ? previous.before : previous;
+        boolean isFound = keyOf(next) == place.next() && keyOf(previous) == place.previous() && place.next() != key;
+        if (isFound) {
+            chain.restore(link != null ? link : new Link<>(chain, key, value), value, next);
+        }
+        return isFound;
+    }
+}

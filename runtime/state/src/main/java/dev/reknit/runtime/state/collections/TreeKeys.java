@@ -1,0 +1,70 @@
+package dev.reknit.runtime.state.collections;
+
+import dev.reknit.runtime.state.KeyPlace;
+import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.Marked;
+import java.util.Iterator;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/** The mutable keys of a {@code TreeMap} or {@code TreeSet}. */
+@SuppressWarnings({"unchecked", "NullAway"}) // The tree rejects keys of other types. Keys and values may be null.
+final class TreeKeys<K> extends KeyedTable {
+    private final OrderedContents<K> contents;
+    private final NavigableSet<K> ascending;
+    private final NavigableSet<K> descending;
+
+    /** @param keys the JDK's view of all keys, which tracks nothing */
+    TreeKeys(OrderedContents<K> contents, NavigableSet<K> keys) {
+        this.contents = contents;
+        this.ascending = keys;
+        this.descending = keys.descendingSet();
+    }
+
+    @Override
+    protected Marked collection() {
+        return contents.collection();
+    }
+
+    @Override
+    protected int size() {
+        return contents.size();
+    }
+
+    @Override
+    protected boolean isSorted() {
+        return true;
+    }
+
+    /** Iterators find the true neighbours of an entry. {@code lower} would compare them, and they may have changed. */
+    @Override
+    protected KeyPlace locate(@Nullable Object key) {
+        Iterator<K> down = descending.tailSet((K) key, true).iterator();
+        Iterator<K> up = ascending.tailSet((K) key, true).iterator();
+        Object floor = next(down);
+        Object ceiling = next(up);
+        if (floor != ceiling || !ascending.contains(key)) {
+            return new KeyPlace(false, key, null, 0, floor, ceiling);
+        }
+        Object value = collection() instanceof TrackedTreeMap<?, ?> map
+                ? ((TrackedTreeMap<K, ?>) map).storedValue((K) key)
+                : null;
+        return new KeyPlace(true, floor, value, 0, next(down), next(up));
+    }
+
+    private static Object next(Iterator<?> keys) {
+        return keys.hasNext() ? keys.next() : KeyPlace.NONE;
+    }
+
+    @Override
+    protected boolean restore(KeyPlace place) {
+        if (collection() instanceof TrackedTreeMap<?, ?> map) {
+            Object unused = place.isPresent()
+                    ? ((TrackedTreeMap<Object, Object>) map).put(place.key(), place.value())
+                    : map.remove(place.key());
+            return true;
+        }
+        TrackedTreeSet<Object> set = (TrackedTreeSet<Object>) collection();
+        return place.isPresent() ? set.add(place.key()) : set.remove(place.key());
+    }
+}
