@@ -32,6 +32,9 @@ public class Meter {
         int step = 0;
         double nanos = Double.MAX_VALUE;
         double bytes = Double.MAX_VALUE;
+        for (; millis > 0 && step < 3; step++) { // Linking must not use up the time.
+            program.accept(step);
+        }
         long end = THREADS.getCurrentThreadCpuTime() + millis * 1_000_000;
         for (int round = 0; round < MIN_ROUNDS || THREADS.getCurrentThreadCpuTime() < end; round++) {
             long allocated = THREADS.getCurrentThreadAllocatedBytes();

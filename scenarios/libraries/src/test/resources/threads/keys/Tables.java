@@ -99,7 +99,7 @@ public class Tables {
     @Checkpointed
     void call(int depth, boolean fails) {
         keys().forEach(each -> {});
-        for (int left = random.nextInt(200) == 0 ? 700 : random.nextInt(10); left > 0; left--) {
+        for (int left = depth == 0 && random.nextInt(200) == 0 ? 700 : random.nextInt(10); left > 0; left--) {
             if (depth < 2 && random.nextInt(8) == 0) check(depth + 1);
             else step(items.get(random.nextInt(items.size())));
         }
@@ -196,9 +196,9 @@ public class Tables {
 
     public static void main(String[] args) {
         int programs = Integer.parseInt(args[0]);
-        for (int i = 0; i < programs; i++) {
+        for (int i = Integer.getInteger("first", 0); i < programs; i++) {
             random = new Random((Long.getLong("reknit.seed", 1) * 1_000_003 + i) * 0x9E3779B97F4A7C15L);
-            isCareless = i % 2 == 1 && !Boolean.getBoolean("careful");
+            isCareless = i % 2 == 1 ;
             Tables tables = new Tables(i % KINDS);
             try {
                 for (int calls = 0; calls < 4; calls++) tables.check(0);

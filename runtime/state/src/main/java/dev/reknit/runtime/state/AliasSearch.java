@@ -145,7 +145,7 @@ final class AliasSearch {
             UndoLog.resume(paused);
         }
         operands.clear();
-        uses.operandsSearched();
+        uses.endQuiet();
         return found;
     }
 

@@ -70,7 +70,7 @@ final class CallUses {
     private final UndoLog log;
     private final List<Window> windows = new ArrayList<>(0);
     private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
-    private final WatchedGroups groups = new WatchedGroups(this);
+    private @Nullable WatchedGroups groups;
     private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
 
@@ -83,6 +83,9 @@ final class CallUses {
 
     /** An opaque class whose further receivers need not be noted, until the call reads or watches an object; or null. */
     private @Nullable Class<?> quietClass;
+
+    /** The same for further static methods of a class. */
+    private @Nullable Class<?> quietOwner;
 
     /** The hash code of the last class that could have become the quiet one. */
     private int lastQuietHash;
@@ -201,7 +204,7 @@ final class CallUses {
             }
             found.isRead = true;
             aliases.read(found);
-            quietClass = null;
+            endQuiet();
             // Some of the reading methods of these classes change a position or an order.
             boolean readingWrites = object instanceof Buffer
                     || object instanceof LinkedHashMap
@@ -220,13 +223,13 @@ final class CallUses {
         if (found != null) {
             found.isRead = true;
             aliases.readWithoutBarrier(found);
-            quietClass = null;
+            endQuiet();
         }
     }
 
     void activate() {
         isActive = true;
-        quietClass = null;
+        endQuiet();
     }
 
     // ---- barriers
@@ -235,7 +238,7 @@ final class CallUses {
         int token = token();
         if (callee == null) {
             reportsArguments = true;
-        } else if (callee.getClass() == quietClass) {
+        } else if (callee.getClass() == quietClass || callee == quietOwner) {
             reportsArguments = true;
             isInOpaque = true;
         } else if (callee instanceof Class<?> named) {
@@ -251,6 +254,9 @@ final class CallUses {
         isInOpaque |= reportsArguments;
         if (reportsArguments && isActive) {
             aliases.add(type);
+        }
+        if (reportsArguments && quietOwner == null) {
+            quietOwner = type;
         }
     }
 
@@ -370,9 +376,12 @@ final class CallUses {
         return aliases.add(object);
     }
 
-    /** Called when the alias search has dropped its operands, and so takes those of any class again. */
-    void operandsSearched() {
-        quietClass = null;
+    /** Called when the alias search may take an operand that it has not needed so far. */
+    void endQuiet() {
+        if (quietClass != null || quietOwner != null) { // With G1, even a store of null has a barrier.
+            quietClass = null;
+            quietOwner = null;
+        }
     }
 
     /** A meter that runs a function has its window open for long, so its changes are never taken for the call's. */
@@ -506,7 +515,7 @@ final class CallUses {
             size += each.allSlots(++clock).get(0).last.size();
             each.isInOtherGroup |= each != root;
         }
-        List<WatchedSlot> slots = groups.slotsOf(root.group);
+        List<WatchedSlot> slots = groups().slotsOf(root.group);
         open(slots);
         if (charge(root, size)) {
             windows.add(new Window(slots, "", root, null));
@@ -526,7 +535,7 @@ final class CallUses {
         List<WatchedObject> group = groupOf(read);
         if (!hasConcurrent(group)) {
             read.group = group;
-            open(groups.slotsOf(group));
+            open(groups().slotsOf(group));
             group.forEach(each -> each.isSettled = true);
         }
         return member.isSettled;
@@ -549,7 +558,12 @@ final class CallUses {
 
     /** Returns an object and the watched objects that it leads to. */
     List<WatchedObject> groupOf(WatchedObject root) {
-        return groups.of(root);
+        return groups().of(root);
+    }
+
+    private WatchedGroups groups() {
+        groups = groups == null ? new WatchedGroups(this) : groups;
+        return groups;
     }
 
     private void open(List<WatchedSlot> slots) {
@@ -624,6 +638,9 @@ final class CallUses {
     /** Returns the watched objects and arrays that the call may have written outside of its windows. */
     Set<Object> writtenUnseen() {
         Set<Object> reached = aliases.reached();
+        if (!isBlind && !isBlindToPlain && !hasPassedWoven && !aliases.isIncomplete()) {
+            return reached; // A batch may roll back each of its rows.
+        }
         for (WatchedObject each : watched.values()) {
             // A mapper may fill the plain objects of a woven one by reflection. In doubt, only concurrent data stays.
             boolean isInDoubt = (each.isRead && aliases.isIncomplete()) || (hasPassedWoven && each.isRoot);
@@ -664,15 +681,13 @@ final class CallUses {
         hasPassedWoven = false;
         hasWrittenView = false;
         aliases.clear();
-        if (quietClass != null) { // With G1, even a store of null has a barrier.
-            quietClass = null;
-        }
+        endQuiet();
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             scanWork = 0;
             windows.clear();
             views = null;
-            groups.clear();
+            groups = null;
             watchedClasses = 0;
             isOversized |= watched.size() > SMALL;
             watched.clear();

@@ -54,7 +54,7 @@ public final class CopyRules {
 
     /**
      * Returns whether a key's hash code and order never change. A collection that has only such keys can be rolled back
-     * change by change; any other collection is copied as a whole.
+     * change by change; any other needs a {@link KeyedTable}, or is copied as a whole.
      */
     public static boolean isStable(@Nullable Object key) {
         return key == null || key instanceof String || STABLE.get(key.getClass());

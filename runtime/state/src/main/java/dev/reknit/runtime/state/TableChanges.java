@@ -166,7 +166,7 @@ final class TableChanges {
         List<Saved<?, ?>> copies = new ArrayList<>();
         for (Use each : deferred) {
             Saved<?, ?> copy = each.draft != null ? each.draft.toCopy() : Objects.requireNonNull(each.copy);
-            if (each.draft != null || !copy.isUnchanged()) {
+            if (each.draft != null || each.table.size() != TableDraft.keysOf(copy).length || !copy.isUnchanged()) {
                 copy.write();
                 each.isRefilled = true;
             }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the <i>group</i> of a watched object: itself, and the watched objects that it leads to or has led to. Objects
  * that refer to each other have the same group, and share one list. No list is changed once it has been returned.
  */
-final class WatchedGroups implements Codec.References {
-    private final CallUses uses;
+final class WatchedGroups {
+    private final Codec.References adding;
     private List<WatchedObject> found = new ArrayList<>(0);
     private List<WatchedObject> lastGroup = List.of();
     private @Nullable List<WatchedSlot> slotsOfLast;
@@ -18,7 +18,7 @@ final class WatchedGroups implements Codec.References {
     private long traversal;
 
     WatchedGroups(CallUses uses) {
-        this.uses = uses;
+        adding = Codec.References.to(target -> add(uses.find(target)));
     }
 
     List<WatchedObject> of(WatchedObject root) {
@@ -30,7 +30,7 @@ final class WatchedGroups implements Codec.References {
         for (int i = 0; i < found.size(); i++) {
             List<WatchedSlot> slots = found.get(i).slots;
             for (int slot = 0; slot < slots.size(); slot++) {
-                slots.get(slot).last.references(this);
+                slots.get(slot).last.references(adding);
             }
         }
         if (!hasFoundLastGroup()) {
@@ -70,30 +70,6 @@ final class WatchedGroups implements Codec.References {
         if (object != null && object.traversal != traversal) {
             object.traversal = traversal;
             found.add(object);
-        }
-    }
-
-    @Override
-    public void field(@Nullable Object target, String name) {
-        add(uses.find(target));
-    }
-
-    @Override
-    public void element(@Nullable Object target, int index) {
-        add(uses.find(target));
-    }
-
-    @Override
-    public void entry(@Nullable Object key, @Nullable Object value) {
-        add(uses.find(key));
-        add(uses.find(value));
-    }
-
-    void clear() {
-        if (!lastGroup.isEmpty()) {
-            found = new ArrayList<>(0);
-            lastGroup = List.of();
-            slotsOfLast = null;
         }
     }
 }

@@ -24,6 +24,11 @@
  *       to the part, usually a former owner.
  *   <li>A <i>touch</i> is the copy of a part that is made before code without barriers receives it.
  *   <li>A <i>replayable</i> call, "repeatable" in method names, is a journaled call that recovery runs again.
+ *   <li>A <i>use barrier</i> reports that woven code lets other code write an object. Code without them is
+ *       <i>opaque</i>.
+ *   <li>A <i>window</i> is the time in which such code may write a copied object for the call. A copy that has windows
+ *       is <i>watched</i> by {@code CallUses}, which is unrelated to a watched part.
+ *   <li>A call is <i>blind</i> if it may have written outside of windows. All that it has read then counts as written.
  * </ul>
  *
  * <h2>Files</h2>
@@ -39,6 +44,18 @@
  *       {@code PoolOrder}, {@code Residence}.
  *   <li>The undo log: {@code UndoLog}, {@code EntryStack}, {@code LoggedEntries}, {@code Undo}, {@code FieldsUndo},
  *       {@code SnapshotUndo}, {@code TouchUndo}, {@code Several}, {@code Rollback}, {@code RestoreFailure}.
+ *   <li>Keeping it short: {@code Births}, {@code TransientFields}, {@code CarriedObjects}, {@code RepeatedWrites},
+ *       {@code RedundantEntries}, {@code EntryCursor}.
+ *   <li>Failed and late calls: {@code FailedRollback}, {@code HeapReserve}, {@code ScopeHeadroom}, {@code TimedScopes},
+ *       {@code RevertedWrites}, {@code OtherReceivers}, {@code PathSearch}.
+ *   <li>Mutable keys: {@code KeyedTable}, {@code KeyPlace}, {@code TableChange}, {@code TableChanges},
+ *       {@code TableDraft}.
+ *   <li>Other threads' writes to tracked state: {@code Separation}, {@code LockSections}, {@code WriteHistory},
+ *       {@code LoggedWrite}, {@code LaterWrites}, {@code LastWrites}, {@code FieldWriters}, {@code ElementWrites},
+ *       {@code RollbackLocks}, {@code LockProbe}.
+ *   <li>Their writes to copied state: {@code UseLog}, {@code CallUses}, {@code OperandTraits}, {@code ThreadTraits},
+ *       {@code WatchedObject}, {@code WatchedSlot}, {@code WatchedGroups}, {@code WatchedViews}, {@code AliasSearch},
+ *       {@code CopySeparation}, {@code Reverts}, {@code CacheCodec}.
  *   <li>Write barriers: {@code Tracked}, {@code TrackedCollection}, {@code TrackedFields}, {@code ArrayLog},
  *       {@code ArrayMarks}, {@code OpenFieldLog}, {@code StoredViews}, {@code SynchronizedViews}.
  *   <li>What is copied: {@code CopyRules}, {@code CapturableTypes}, {@code TypeRules}, {@code FollowedFields},

@@ -1,0 +1,64 @@
+package dev.reknit.libraries.threads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.reknit.libraries.threads.Application.Setup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Maps and sets whose keys a call changes are rolled back and saved, although the call does not copy them. */
+@Tag("integration")
+class ChangedKeysTest {
+    private static final String SEED = "-Dreknit.seed=" + Long.getLong("reknit.seed", 1);
+
+    private static Application application;
+
+    @BeforeAll
+    static void build(@TempDir Path folder) throws IOException {
+        System.out.println(SEED);
+        application = new Application(folder, "library", "keys");
+        application.build();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "AGENT", "VIRTUAL_THREADS"})
+    void randomCalls_leaveEachTableAsItWas(Setup setup) throws Exception {
+        assumeTrue(setup.isAvailable(), "needs the newer JDK");
+
+        assertThat(application.run(setup, "com.acme.Tables", Application.SLOW ? "50000" : "1500", SEED))
+                .containsExactly("enough rollbacks: true");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "SHARED_STORE"})
+    void journaledCalls_passStrictVerification_andSurviveAHalt(Setup setup) throws Exception {
+        List<String> first = application.run(setup, "com.acme.League", "first", SEED, "-Dreknit/verify=strict");
+        List<String> second = application.run(setup, "com.acme.League", "second", SEED, "-Dreknit/verify=strict");
+
+        assertThat(second.get(0)).isEqualTo(first.get(1)).isNotEqualTo(first.get(0));
+        assertThat(second).allMatch(each -> each.startsWith("true true "));
+    }
+
+    @Test
+    void writeOfAnotherThread_staysOrIsReported() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Beside", "beside"))
+                .containsExactly(
+                        "other key: 0 {s2=1}[]0a",
+                        "same key: 1 {s1=2}[]0a",
+                        "changed key: 0 {s2=1}[]0a",
+                        "tree: 1 {}[s1, s2]0a",
+                        "reverted: 0 {}[s2]0a",
+                        "long walk: 0 {}[]0a",
+                        "short walk: 0 {}[]1a",
+                        "array behind a view: 0 {}[]0a",
+                        "second view: 0 {}[]0a");
+    }
+}
