@@ -84,6 +84,8 @@ public class Beside {
         print("other key", it -> it.hall.bid(new Seat(1)), it -> it.hall.bid(new Seat(2)));
         print("same key", it -> it.hall.bid(new Seat(1)), it -> it.hall.bid(new Seat(1)));
         print("changed key", it -> it.hall.move(new Seat(1), 5), it -> it.hall.bid(new Seat(2)));
+        Seat shared = new Seat(1);
+        print("changed by the other", it -> it.hall.bid(shared), it -> it.hall.move(shared, 8));
         print("tree", it -> it.hall.use(new Seat(1), false), it -> it.hall.use(new Seat(2), false));
         print("reverted", it -> it.hall.use(new Seat(1), true), it -> it.hall.use(new Seat(2), false));
         print("long walk", it -> it.staff.members().forEach(each -> each.raise()), it -> {});

@@ -36,7 +36,8 @@ final class AssignedResults extends MethodVisitor {
         // A collector stands for what it collects, and a synchronized view for its collection. Barriers do not count.
         boolean passesOn = (isOfStream && name.equals("collect"))
                 || (owner.equals("java/util/Collections") && name.startsWith("synchronized"))
-                || name.startsWith("reknit$");
+                || name.startsWith("reknit$")
+                || (owner.startsWith("dev/reknit/runtime/state/") && !owner.contains("/collections/"));
         if (!passesOn) {
             last = opcode == Opcodes.INVOKESTATIC || name.equals("<init>") || isOfStream
                     ? new Use(false, owner, name, descriptor)
@@ -46,7 +47,7 @@ final class AssignedResults extends MethodVisitor {
 
     @Override
     public void visitVarInsn(int opcode, int local) {
-        last = null;
+        last = opcode == Opcodes.ALOAD ? null : last;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.reknit.runtime.state.CapturableTypes.Verdict;
 import dev.reknit.weaver.check.Signatures;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -156,7 +157,8 @@ final class StateAccount {
         }
         boolean isUnwoven = RawClassFile.isPlatform(call.owner())
                 ? !Creations.REPLACED.contains(call.owner())
-                : !isRuntime(call.owner()) && !logsChanges.test(call.owner());
+                : Application.isKnownLibrary(call.owner())
+                        || (!isRuntime(call.owner()) && !logsChanges.test(call.owner()));
         // A generic method such as requireNonNull may return its argument.
         return isUnwoven && !call.name().equals("<init>") && !call.descriptor().endsWith(")Ljava/lang/Object;");
     }

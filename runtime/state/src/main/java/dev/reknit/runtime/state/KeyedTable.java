@@ -24,8 +24,8 @@ public abstract class KeyedTable {
     /** Returns the map or set. */
     protected abstract Marked collection();
 
-    /** Looks a key up, and changes nothing. */
-    protected abstract KeyPlace locate(@Nullable Object key);
+    /** Looks a key up, and changes nothing. Returns null if no {@link KeyPlace} can describe its place. */
+    protected abstract @Nullable KeyPlace locate(@Nullable Object key);
 
     /** Returns a key to an earlier place. Returns false, and changes nothing, if that place cannot be found. */
     protected abstract boolean restore(KeyPlace place);

@@ -75,6 +75,13 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
             }
             return;
         }
+        if (entry.firstValue() instanceof TableChange change) {
+            // Another thread may give the key another hash code, or move the successor that marks its place.
+            writes.add(new LoggedWrite(object, (long) System.identityHashCode(change.before.key())));
+            if (change.before.next() != KeyPlace.NONE) {
+                writes.add(new LoggedWrite(object, (long) System.identityHashCode(change.before.next())));
+            }
+        }
         if (entry.undo() != ArrayLog.WHOLE) {
             writes.add(new LoggedWrite(object, entry.key(), entry.birth()));
             return;

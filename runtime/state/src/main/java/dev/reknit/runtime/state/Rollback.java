@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
-    private static final int MAX_PASSES = 100;
+    static final int MAX_PASSES = 100;
 
     private final TableChanges tableChanges;
     private List<GraphSnapshot> snapshots = List.of();

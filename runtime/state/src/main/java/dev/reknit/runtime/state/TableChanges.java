@@ -38,6 +38,9 @@ final class TableChanges {
 
         boolean isRefilled;
 
+        /** Whether the copy stems from a draft, whose order is outdated if a key or another thread has changed it. */
+        boolean isFromDraft;
+
         Use(KeyedTable table) {
             this.table = table;
         }
@@ -156,28 +159,37 @@ final class TableChanges {
         }
         use.copy = copy;
         use.draft = null;
+        use.isFromDraft = false;
     }
 
-    /** Restores the deferred tables. The keys of one may depend on another, so they form one snapshot. */
+    /** Restores the deferred tables. The keys of one may depend on another, and each pass corrects at least one. */
     void refill() {
-        if (deferred.isEmpty()) {
-            return;
-        }
-        List<Saved<?, ?>> copies = new ArrayList<>();
-        for (Use each : deferred) {
-            Saved<?, ?> copy = each.draft != null ? each.draft.toCopy() : Objects.requireNonNull(each.copy);
-            if (each.draft != null || each.table.size() != TableDraft.keysOf(copy).length || !copy.isUnchanged()) {
-                copy.write();
-                each.isRefilled = true;
+        boolean hasChanged = true;
+        for (int pass = 0; hasChanged && pass < Math.min(deferred.size(), Rollback.MAX_PASSES); pass++) {
+            hasChanged = false;
+            for (Use each : deferred) {
+                hasChanged |= refill(each);
             }
-            defer(each, copy);
-            copies.add(copy);
         }
-        // A tree in another order is no failure, so finish() looks for missing keys instead.
-        List<RestoreFailure> unused = new GraphSnapshot(copies, List.of(), 0).restore();
     }
 
-    /** Ends a rollback, and reports the tables that have lost keys, which happens if two keys are equal now. */
+    /** Returns whether that may have changed the table. A draft may have an outdated order, so its tree is always sorted again. */
+    private static boolean refill(Use use) {
+        Saved<?, ?> copy = use.draft != null ? use.draft.toCopy() : Objects.requireNonNull(use.copy);
+        boolean mustWrite = use.draft != null || (use.isFromDraft && use.table.isSorted());
+        if (!mustWrite && use.table.size() == TableDraft.keysOf(copy).length && copy.isUnchanged()) {
+            return false;
+        }
+        Saved<?, ?> tree = use.table.isSorted() ? copy.copyAgain() : null;
+        copy.write();
+        use.isFromDraft |= use.draft != null;
+        use.copy = copy;
+        use.draft = null;
+        use.isRefilled = true;
+        return tree == null || !tree.isUnchanged();
+    }
+
+    /** Ends a rollback, and reports the tables that could not be restored, as when two keys are equal now. */
     void finish(List<RestoreFailure> failures, boolean handsOver, UndoLog log) {
         while (!deferred.isEmpty()) {
             Use use = deferred.remove(deferred.size() - 1);
@@ -186,7 +198,7 @@ final class TableChanges {
             use.copy = null;
             use.isRefilled = false;
             boolean hasLost = use.table.size() < TableDraft.keysOf(copy).length;
-            if (hasLost) {
+            if (hasLost || (isRefilled && !use.isFromDraft && differs(copy))) {
                 failures.add(RestoreFailure.of(copy.place(), copy.failure()));
             }
             if (isRefilled && handsOver && !log.scopes().mayBeReplayed(log.depth() - 1)) {
@@ -195,6 +207,15 @@ final class TableChanges {
                 log.put(hasLost ? copy : null);
                 log.end(Refilled.UNDO);
             }
+        }
+    }
+
+    private static boolean differs(Saved<?, ?> copy) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            return !copy.isUnchanged();
+        } finally {
+            UndoLog.resume(paused);
         }
     }
 

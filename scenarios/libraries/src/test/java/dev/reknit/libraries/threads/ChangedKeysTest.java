@@ -48,12 +48,19 @@ class ChangedKeysTest {
     }
 
     @Test
+    void orderOfABinOrByAnotherTable_isRestored() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Orders", "orders"))
+                .containsExactly("bin: true", "bin: true", "tree: true");
+    }
+
+    @Test
     void writeOfAnotherThread_staysOrIsReported() throws Exception {
         assertThat(application.run(Setup.PLUGIN, "com.acme.Beside", "beside"))
                 .containsExactly(
                         "other key: 0 {s2=1}[]0a",
                         "same key: 1 {s1=2}[]0a",
                         "changed key: 0 {s2=1}[]0a",
+                        "changed by the other: 1 {s9=1, s9=1}[]0a",
                         "tree: 1 {}[s1, s2]0a",
                         "reverted: 0 {}[s2]0a",
                         "long walk: 0 {}[]0a",

@@ -25,16 +25,14 @@ final class HashedKeys<K extends @Nullable Object, V extends @Nullable Object> e
     }
 
     @Override
-    protected KeyPlace locate(@Nullable Object key) {
+    protected @Nullable KeyPlace locate(@Nullable Object key) {
         V value = table.get(key);
         boolean isPresent = value != null || table.has(key);
-        return new KeyPlace(
-                isPresent,
-                isPresent ? table.storedKey(key) : key,
-                value,
-                Objects.hashCode(key),
-                KeyPlace.NONE,
-                KeyPlace.NONE);
+        Object stored = isPresent ? table.storedKey(key) : key;
+        if (stored instanceof Comparable && table.has(new CollisionProbe(stored))) {
+            return null;
+        }
+        return new KeyPlace(isPresent, stored, value, Objects.hashCode(key), KeyPlace.NONE, KeyPlace.NONE);
     }
 
     @Override

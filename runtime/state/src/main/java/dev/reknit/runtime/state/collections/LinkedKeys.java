@@ -25,8 +25,12 @@ final class LinkedKeys<K, V> extends KeyedTable {
     }
 
     @Override
-    protected KeyPlace locate(@Nullable Object key) {
+    protected @Nullable KeyPlace locate(@Nullable Object key) {
         Link<K, V> link = chain.find(key);
+        Object stored = link == null ? key : link.key;
+        if (stored instanceof Comparable && chain.find(new CollisionProbe(stored)) != null) {
+            return null;
+        }
         return link == null
                 ? new KeyPlace(false, key, null, Objects.hashCode(key), KeyPlace.NONE, KeyPlace.NONE)
                 : new KeyPlace(

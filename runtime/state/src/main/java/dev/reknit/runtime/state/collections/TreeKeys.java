@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.KeyPlace;
 import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,11 @@ final class TreeKeys<K> extends KeyedTable {
 
     /** Iterators find the true neighbours of an entry. {@code lower} would compare them, and they may have changed. */
     @Override
-    protected KeyPlace locate(@Nullable Object key) {
+    protected @Nullable KeyPlace locate(@Nullable Object key) {
+        Comparator<? super K> order = ascending.comparator();
+        if ((order == null ? ((Comparable<Object>) key).compareTo(key) : order.compare((K) key, (K) key)) != 0) {
+            return null; // An order that admits duplicates never finds a key.
+        }
         Iterator<K> down = descending.tailSet((K) key, true).iterator();
         Iterator<K> up = ascending.tailSet((K) key, true).iterator();
         Object floor = next(down);
