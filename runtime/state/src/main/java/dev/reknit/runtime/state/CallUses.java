@@ -1,13 +1,13 @@
 package dev.reknit.runtime.state;
 
-import static dev.reknit.runtime.state.OperandTraits.FUNCTION;
-import static dev.reknit.runtime.state.OperandTraits.JDK;
-import static dev.reknit.runtime.state.OperandTraits.OPAQUE;
-import static dev.reknit.runtime.state.OperandTraits.SORTED_SET;
-import static dev.reknit.runtime.state.OperandTraits.TRACKED;
-import static dev.reknit.runtime.state.OperandTraits.TRACKED_COLLECTION;
-import static dev.reknit.runtime.state.OperandTraits.VIEW;
-import static dev.reknit.runtime.state.OperandTraits.has;
+import static dev.reknit.runtime.state.ThreadTraits.FUNCTION;
+import static dev.reknit.runtime.state.ThreadTraits.JDK;
+import static dev.reknit.runtime.state.ThreadTraits.OPAQUE;
+import static dev.reknit.runtime.state.ThreadTraits.SORTED_SET;
+import static dev.reknit.runtime.state.ThreadTraits.TRACKED;
+import static dev.reknit.runtime.state.ThreadTraits.TRACKED_COLLECTION;
+import static dev.reknit.runtime.state.ThreadTraits.VIEW;
+import static dev.reknit.runtime.state.ThreadTraits.has;
 
 import java.nio.Buffer;
 import java.util.ArrayList;
@@ -158,7 +158,7 @@ final class CallUses {
 
     private void watch(List<Saved<?, ?>> copy, @Nullable Object root, boolean onlyFields) {
         Object object = copy.get(0).object();
-        int traits = OperandTraits.of(object.getClass());
+        int traits = ThreadTraits.bitsOf(object.getClass());
         WatchedObject known = watched.get(object);
         if (known != null) {
             known.copiedAgain(copy, ++clock);
@@ -250,7 +250,7 @@ final class CallUses {
     }
 
     private void callingStatic(Class<?> type) {
-        reportsArguments = has(OperandTraits.of(type), OPAQUE);
+        reportsArguments = has(ThreadTraits.bitsOf(type), OPAQUE);
         isInOpaque |= reportsArguments;
         if (reportsArguments && isActive) {
             aliases.add(type);
@@ -261,7 +261,7 @@ final class CallUses {
     }
 
     private void callingOn(Object callee) {
-        int traits = OperandTraits.of(callee.getClass());
+        int traits = ThreadTraits.bitsOf(callee.getClass());
         reportsArguments = has(traits, OPAQUE);
         if (reportsArguments) {
             isInOpaque = true;
@@ -315,7 +315,7 @@ final class CallUses {
     int writing(@Nullable Object target, @Nullable Object key, String member) {
         int token = token();
         reportsArguments = true;
-        int traits = target == null ? 0 : OperandTraits.of(target.getClass());
+        int traits = target == null ? 0 : ThreadTraits.bitsOf(target.getClass());
         if (target != null && !has(traits, TRACKED_COLLECTION)) {
             write(target, traits, key, member);
         }
@@ -347,13 +347,13 @@ final class CallUses {
 
     void passing(Object argument) {
         if (reportsArguments) {
-            expose(argument, OperandTraits.of(argument.getClass()));
+            expose(argument, ThreadTraits.bitsOf(argument.getClass()));
         }
     }
 
     void returning(Object result) {
         if (isInOpaque) {
-            expose(result, OperandTraits.of(result.getClass()));
+            expose(result, ThreadTraits.bitsOf(result.getClass()));
         }
     }
 

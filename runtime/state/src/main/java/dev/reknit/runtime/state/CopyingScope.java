@@ -226,7 +226,7 @@ abstract class CopyingScope extends Scope {
 
     private void runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.runPaused(capture);
-        if (!log.tableChanges.logsKeys(snapshot.root(), log)) {
+        if (log.tableChanges == null || !log.tableChanges.logsKeys(snapshot.root(), log)) {
             capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
         }
         if (!snapshot.isEmpty()) {

@@ -57,7 +57,10 @@ abstract class EntryStack {
 
     private final LoggedEntries entries = new LoggedEntries(this);
     final LastWrites lastWrites = new LastWrites();
-    final TableChanges tableChanges = new TableChanges();
+
+    /** Null until the outermost call changes a table with mutable keys. */
+    @Nullable
+    TableChanges tableChanges;
 
     @Nullable
     Object[] references = NO_REFERENCES;
@@ -74,6 +77,13 @@ abstract class EntryStack {
     private int referencesDone;
 
     private int numbersDone;
+
+    final TableChanges tableChanges() {
+        if (tableChanges == null) {
+            tableChanges = new TableChanges();
+        }
+        return tableChanges;
+    }
 
     // ---- writing
 
@@ -202,7 +212,9 @@ abstract class EntryStack {
     /** Removes all entries. */
     final void clear() {
         lastWrites.clear();
-        tableChanges.clear();
+        if (tableChanges != null) {
+            tableChanges = null;
+        }
         // A short log is cleared entry by entry. A long one is filled with nulls, and so is an incomplete last entry.
         int clearedSingly = referencesDone <= MAX_CLEARED_SINGLY ? referencesDone : 0;
         clearAllButUndos(clearedSingly);

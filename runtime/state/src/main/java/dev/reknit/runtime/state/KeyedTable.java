@@ -57,13 +57,13 @@ public abstract class KeyedTable {
     /** Called when application code has run between {@link #save} and the change, and may have changed the key. */
     public final void confirm(@Nullable Object key, UndoLog log) {
         KeyPlace place = placeToLog(key, log);
-        if (place == null || !log.tableChanges.isPending(this, place)) {
+        if (place == null || !log.tableChanges().isPending(this, place)) {
             copy(log);
         }
     }
 
     private void save(@Nullable Object key, @Nullable KeyPlace place, UndoLog log) {
-        if (place == null || !log.tableChanges.add(this, key, place, log)) {
+        if (place == null || !log.tableChanges().add(this, key, place, log)) {
             copy(log);
         }
     }
@@ -74,12 +74,12 @@ public abstract class KeyedTable {
 
     /** Called after the operation for which a key was saved, whether or not that has changed anything. */
     public final void changed(@Nullable Object key, UndoLog log) {
-        log.tableChanges.complete(this, key, log);
+        log.tableChanges().complete(this, key, log);
     }
 
     /** Copies the whole collection, once for each scope. */
     public final void copy(UndoLog log) {
-        log.tableChanges.copying(this, log);
+        log.tableChanges().copying(this, log);
         log.copy(collection());
     }
 

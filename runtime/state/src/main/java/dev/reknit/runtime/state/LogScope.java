@@ -508,7 +508,9 @@ final class LogScope extends CopyingScope {
             renewTouches(touched, copiedObjects);
         }
         log.rollback().runLogAgainTasks();
-        log.tableChanges.finish(failures, handsOver && depth > 0, log);
+        if (log.tableChanges != null) {
+            log.tableChanges.finish(failures, handsOver && depth > 0, log);
+        }
         if (depth > 0) {
             log.scope(depth - 1).redundant.nestedRolledBack();
             if (copiedObjects != null && handsOver) {

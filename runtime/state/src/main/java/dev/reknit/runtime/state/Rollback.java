@@ -22,7 +22,7 @@ final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
     static final int MAX_PASSES = 100;
 
-    private final TableChanges tableChanges;
+    private final EntryStack entries;
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> failures = List.of();
 
@@ -51,8 +51,8 @@ final class Rollback {
     /** All restore failures of a snapshot, and those of contents that depend on no keys, which a retry cannot fix. */
     private record Damaged(List<RestoreFailure> all, List<RestoreFailure> independent) {}
 
-    Rollback(TableChanges tableChanges) {
-        this.tableChanges = tableChanges;
+    Rollback(EntryStack entries) {
+        this.entries = entries;
     }
 
     /**
@@ -120,7 +120,11 @@ final class Rollback {
 
     /** Restores the snapshot of the current entry. */
     void restore(GraphSnapshot logged) {
-        GraphSnapshot whole = logged.root() == null || left.contains(logged.root()) || ofTouches.contains(logged)
+        TableChanges tableChanges = entries.tableChanges;
+        GraphSnapshot whole = tableChanges == null
+                        || logged.root() == null
+                        || left.contains(logged.root())
+                        || ofTouches.contains(logged)
                 ? logged
                 : tableChanges.withoutTable(logged);
         snapshots.add(whole);
@@ -161,7 +165,10 @@ final class Rollback {
 
     /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
     void repairTables() {
-        tableChanges.refill();
+        TableChanges tableChanges = entries.tableChanges;
+        if (tableChanges != null) {
+            tableChanges.refill();
+        }
         if (!damaged.isEmpty()) {
             retryDamaged();
         }
@@ -172,7 +179,7 @@ final class Rollback {
                 needsPass |= each.without(left).rehashIfNeeded();
             }
         }
-        if (!snapshots.isEmpty()) {
+        if (tableChanges != null && !snapshots.isEmpty()) {
             tableChanges.refill(); // Their keys may depend on the other tables.
         }
         if (separation != null) {

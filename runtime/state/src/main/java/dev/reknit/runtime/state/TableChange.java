@@ -8,7 +8,7 @@ final class TableChange {
     static final Undo UNDO = new Undo() {
         @Override
         protected void undo(UndoLog log) {
-            take(log).undo(log.tableChanges);
+            take(log).undo(log.tableChanges());
         }
 
         @Override

@@ -14,8 +14,8 @@ final class TableChanges {
 
     private static final int KEYS_PER_CHANGE = 4;
 
-    /** By collection; null if there are none. */
-    private @Nullable Map<Object, Use> uses;
+    /** By collection. */
+    private final Map<Object, Use> uses = new IdentityHashMap<>(2);
 
     /** The tables that the running rollback restores when it has undone all entries. */
     private final List<Use> deferred = new ArrayList<>(0);
@@ -52,12 +52,12 @@ final class TableChanges {
     }
 
     private Use of(KeyedTable table) {
-        uses = uses == null ? new IdentityHashMap<>(2) : uses;
+
         return uses.computeIfAbsent(table.collection(), any -> new Use(table));
     }
 
     private @Nullable Use find(@Nullable Object collection) {
-        return uses == null ? null : uses.get(collection);
+        return uses.get(collection);
     }
 
     // ---- logging
@@ -219,13 +219,6 @@ final class TableChanges {
         }
     }
 
-    void clear() {
-        if (uses != null) {
-            uses = null;
-            deferred.clear();
-        }
-    }
-
     /** A nested rollback has placed the keys by values that the rollback of the enclosing call may change again. */
     private static final class Refilled extends Undo {
         static final Undo UNDO = new Refilled();
@@ -233,11 +226,11 @@ final class TableChanges {
         @Override
         protected void undo(UndoLog log) {
             Object withLostKeys = log.takeReference();
-            Use use = Objects.requireNonNull(log.tableChanges.find(log.takeReference()));
+            Use use = Objects.requireNonNull(log.tableChanges().find(log.takeReference()));
             if (withLostKeys instanceof Saved<?, ?> copy) {
-                log.tableChanges.defer(use, copy);
+                log.tableChanges().defer(use, copy);
             }
-            TableDraft unused = log.tableChanges.draft(use.table);
+            TableDraft unused = log.tableChanges().draft(use.table);
         }
 
         @Override

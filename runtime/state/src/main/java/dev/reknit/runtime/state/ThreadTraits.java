@@ -6,9 +6,13 @@ import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.Buffer;
+import java.util.Collection;
 import java.util.Hashtable;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.Vector;
 
 /**
@@ -21,17 +25,35 @@ import java.util.Vector;
  *     or other serializable data
  */
 record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boolean isMeter, boolean mayBeService) {
-    private static final ClassValue<Boolean> HAS_USE_BARRIERS = new ClassValue<>() {
+    // The bits of bitsOf: what the use barriers need to know about an operand.
+
+    /** Its code has no use barriers. */
+    static final int OPAQUE = 1;
+
+    static final int TRACKED = 1 << 1;
+    static final int TRACKED_COLLECTION = 1 << 2;
+    static final int JDK = 1 << 3;
+
+    /** An object of the JDK that may write to another object which it does not expose. */
+    static final int VIEW = 1 << 4;
+
+    /** A sorted set of the JDK, which may be a range of another. */
+    static final int SORTED_SET = 1 << 5;
+
+    /** A lambda or an anonymous class. */
+    static final int FUNCTION = 1 << 6;
+
+    private static final ClassValue<Integer> BITS = new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> type) {
-            if (TypeRules.isJdk(type) || type.isArray()) {
-                return false;
-            }
-            if (type.isHidden()) { // A serializable method reference keeps its original target.
-                return isMarked(type) && !Serializable.class.isAssignableFrom(type);
-            }
-            Class<?> parent = type.getSuperclass();
-            return isMarked(GeneratedClasses.bean(type)) && (parent == null || TypeRules.isJdk(parent) || get(parent));
+        protected Integer computeValue(Class<?> type) {
+            boolean isJdk = TypeRules.isJdk(type);
+            return (findUseBarriers(type) ? 0 : OPAQUE)
+                    | (Tracked.class.isAssignableFrom(type) ? TRACKED : 0)
+                    | (TrackedCollection.class.isAssignableFrom(type) ? TRACKED_COLLECTION : 0)
+                    | (isJdk ? JDK : 0)
+                    | (isJdk && isView(type) ? VIEW : 0)
+                    | (isJdk && SortedSet.class.isAssignableFrom(type) ? SORTED_SET : 0)
+                    | (isFunction(type) ? FUNCTION : 0);
         }
     };
 
@@ -48,7 +70,50 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
 
     /** Returns whether a class and its superclasses outside the JDK call {@link UseLog}. */
     static boolean hasUseBarriers(Class<?> type) {
-        return HAS_USE_BARRIERS.get(type);
+        return !has(bitsOf(type), OPAQUE);
+    }
+
+    /** One lookup replaces several tests for interfaces, each of which takes longer than a getter if it fails. */
+    static int bitsOf(Class<?> type) {
+        return BITS.get(type);
+    }
+
+    /** Returns whether any of some bits is set. */
+    static boolean has(int traits, int bits) {
+        return (traits & bits) != 0;
+    }
+
+    private static boolean isFunction(Class<?> type) {
+        try {
+            return type.isHidden() || type.isAnonymousClass();
+        } catch (LinkageError missingOuterClass) {
+            return false;
+        }
+    }
+
+    private static boolean isView(Class<?> type) {
+        boolean isContainer = Collection.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type)
+                || Map.Entry.class.isAssignableFrom(type);
+        String name = type.getName();
+        return Buffer.class.isAssignableFrom(type)
+                || ((isContainer || Iterator.class.isAssignableFrom(type))
+                        && name.indexOf('$') > 0
+                        && !name.startsWith("java.util.ImmutableCollections")
+                        && !name.startsWith("java.util.Collections$Unmodifiable")
+                        && !name.startsWith("java.util.Collections$Empty"));
+    }
+
+    private static boolean findUseBarriers(Class<?> type) {
+        if (TypeRules.isJdk(type) || type.isArray()) {
+            return false;
+        }
+        if (type.isHidden()) { // A serializable method reference keeps its original target.
+            return isMarked(type) && !Serializable.class.isAssignableFrom(type);
+        }
+        Class<?> parent = type.getSuperclass();
+        return isMarked(GeneratedClasses.bean(type))
+                && (parent == null || TypeRules.isJdk(parent) || hasUseBarriers(parent));
     }
 
     /** Returns whether the code that a class itself declares has use barriers. */

@@ -136,7 +136,7 @@ public final class UndoLog extends EntryStack {
     private final ScopeIds epochs = new ScopeIds();
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> deferred = new ArrayList<>(0);
-    private final Rollback rollback = new Rollback(tableChanges);
+    private final Rollback rollback = new Rollback(this);
     private final InterimChanges interim = new InterimChanges(this);
     private final ArrayMarks arrays = new ArrayMarks(this);
     private final Touches touches = new Touches(this);

@@ -89,7 +89,7 @@ final class WatchedObject {
     }
 
     private List<Saved<?, ?>> slices(List<Saved<?, ?>> copy) {
-        if (traits.isJdk() || !OperandTraits.has(OperandTraits.of(object.getClass()), OperandTraits.TRACKED)) {
+        if (traits.isJdk() || !ThreadTraits.has(ThreadTraits.bitsOf(object.getClass()), ThreadTraits.TRACKED)) {
             return copy;
         }
         List<Saved<?, ?>> slices = new ArrayList<>();

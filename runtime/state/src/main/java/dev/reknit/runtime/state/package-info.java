@@ -53,7 +53,7 @@
  *   <li>Other threads' writes to tracked state: {@code Separation}, {@code LockSections}, {@code WriteHistory},
  *       {@code LoggedWrite}, {@code LaterWrites}, {@code LastWrites}, {@code FieldWriters}, {@code ElementWrites},
  *       {@code RollbackLocks}, {@code LockProbe}.
- *   <li>Their writes to copied state: {@code UseLog}, {@code CallUses}, {@code OperandTraits}, {@code ThreadTraits},
+ *   <li>Their writes to copied state: {@code UseLog}, {@code CallUses}, {@code ThreadTraits},
  *       {@code WatchedObject}, {@code WatchedSlot}, {@code WatchedGroups}, {@code WatchedViews}, {@code AliasSearch},
  *       {@code CopySeparation}, {@code Reverts}, {@code CacheCodec}.
  *   <li>Write barriers: {@code Tracked}, {@code TrackedCollection}, {@code TrackedFields}, {@code ArrayLog},

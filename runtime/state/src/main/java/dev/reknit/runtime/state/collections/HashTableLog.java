@@ -63,7 +63,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
 
     @Override
     final KeyedTable newMutableKeys() {
-        return new HashedKeys<>(this);
+        return HashedKeys.of(this);
     }
 
     // ---- insertions, and the length of the table

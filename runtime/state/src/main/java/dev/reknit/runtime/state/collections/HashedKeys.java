@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class HashedKeys<K extends @Nullable Object, V extends @Nullable Object> extends KeyedTable {
     private final HashTableLog<K, V> table;
 
-    HashedKeys(HashTableLog<K, V> table) {
+    private HashedKeys(HashTableLog<K, V> table) {
         this.table = table;
+    }
+
+    /** Hides this class from the verifier, which would otherwise load it in every application. */
+    static KeyedTable of(HashTableLog<?, ?> table) {
+        return new HashedKeys<>(table);
     }
 
     @Override

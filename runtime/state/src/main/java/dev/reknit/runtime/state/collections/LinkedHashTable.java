@@ -66,7 +66,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     @Override
     KeyedTable newMutableKeys() {
-        return new LinkedKeys<>(this);
+        return LinkedKeys.of(this);
     }
 
     // ---- reading

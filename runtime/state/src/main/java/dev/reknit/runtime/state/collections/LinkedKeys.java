@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class LinkedKeys<K, V> extends KeyedTable {
     private final LinkedHashTable<K, V> chain;
 
-    LinkedKeys(LinkedHashTable<K, V> chain) {
+    private LinkedKeys(LinkedHashTable<K, V> chain) {
         this.chain = chain;
+    }
+
+    /** Hides this class from the verifier, which would otherwise load it in every application. */
+    static KeyedTable of(LinkedHashTable<?, ?> chain) {
+        return new LinkedKeys<>(chain);
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
         @Override
         KeyedTable newMutableKeys() {
-            return new TreeKeys<>(this, raw());
+            return TreeKeys.of(this, raw());
         }
     };
 

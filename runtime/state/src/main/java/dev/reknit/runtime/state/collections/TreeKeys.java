@@ -16,10 +16,15 @@ final class TreeKeys<K> extends KeyedTable {
     private final NavigableSet<K> descending;
 
     /** @param keys the JDK's view of all keys, which tracks nothing */
-    TreeKeys(OrderedContents<K> contents, NavigableSet<K> keys) {
+    private TreeKeys(OrderedContents<K> contents, NavigableSet<K> keys) {
         this.contents = contents;
         this.ascending = keys;
         this.descending = keys.descendingSet();
+    }
+
+    /** Hides this class from the verifier, which would otherwise load it in every application. */
+    static <K> KeyedTable of(OrderedContents<K> contents, NavigableSet<K> keys) {
+        return new TreeKeys<>(contents, keys);
     }
 
     @Override

@@ -39,7 +39,7 @@ abstract class TreeMapUndo extends CollectionUndo {
 
             @Override
             KeyedTable newMutableKeys() {
-                return new TreeKeys<>(this, map.raw().navigableKeySet());
+                return TreeKeys.of(this, map.raw().navigableKeySet());
             }
         };
     }
