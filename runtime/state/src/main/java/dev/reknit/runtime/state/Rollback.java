@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
-    private static final int MAX_PASSES = 100;
+    static final int MAX_PASSES = 100;
 
+    private final EntryStack entries;
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> failures = List.of();
 
@@ -49,6 +50,10 @@ final class Rollback {
 
     /** All restore failures of a snapshot, and those of contents that depend on no keys, which a retry cannot fix. */
     private record Damaged(List<RestoreFailure> all, List<RestoreFailure> independent) {}
+
+    Rollback(EntryStack entries) {
+        this.entries = entries;
+    }
 
     /**
      * Begins a rollback.
@@ -114,7 +119,14 @@ final class Rollback {
     }
 
     /** Restores the snapshot of the current entry. */
-    void restore(GraphSnapshot whole) {
+    void restore(GraphSnapshot logged) {
+        TableChanges tableChanges = entries.tableChanges;
+        GraphSnapshot whole = tableChanges == null
+                        || logged.root() == null
+                        || left.contains(logged.root())
+                        || ofTouches.contains(logged)
+                ? logged
+                : tableChanges.withoutTable(logged);
         snapshots.add(whole);
         GraphSnapshot snapshot = whole.without(left);
         restored += snapshot.objects() - 1; // undoLast() adds one more, for the entry.
@@ -153,6 +165,10 @@ final class Rollback {
 
     /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
     void repairTables() {
+        TableChanges tableChanges = entries.tableChanges;
+        if (tableChanges != null) {
+            tableChanges.refill();
+        }
         if (!damaged.isEmpty()) {
             retryDamaged();
         }
@@ -162,6 +178,9 @@ final class Rollback {
             for (GraphSnapshot each : snapshots) {
                 needsPass |= each.without(left).rehashIfNeeded();
             }
+        }
+        if (tableChanges != null && !snapshots.isEmpty()) {
+            tableChanges.refill(); // Their keys may depend on the other tables.
         }
         if (separation != null) {
             separation.copies().restored();
