@@ -10,8 +10,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,7 @@ public final class JoinedConnection implements InvocationHandler {
     private @Nullable AtomicInteger openOfThread;
     private @Nullable JoinedTransaction joined;
     private @Nullable BooleanSupplier isAfterCompletion;
-    private @Nullable Runnable onRollback;
+    private final Set<Runnable> onRollback = new LinkedHashSet<>(0);
     private Mode mode = Mode.AUTO_COMMIT;
     private Progress progress = Progress.BEGUN;
     private Start began = Start.now();
@@ -133,9 +135,8 @@ public final class JoinedConnection implements InvocationHandler {
                 }
                 break;
             case "commit", "rollback":
-                Runnable task = onRollback;
-                if (task != null && method.getName().equals("rollback")) {
-                    task.run();
+                if (method.getName().equals("rollback")) {
+                    List.copyOf(onRollback).forEach(Runnable::run);
                 }
                 if (first == null) {
                     if (!isAfterCompletion()) {
@@ -513,7 +514,7 @@ public final class JoinedConnection implements InvocationHandler {
 
     private void ended() {
         progress = Progress.ENDED;
-        onRollback = null;
+        onRollback.clear();
         began = Start.now();
         while (live() == null && !atEnd.isEmpty()) {
             atEnd.remove(0).run();
@@ -531,7 +532,7 @@ public final class JoinedConnection implements InvocationHandler {
 
     /** Runs a task if the application rolls back the current transaction, or a part of it. */
     void onRollback(Runnable task) {
-        onRollback = task;
+        onRollback.add(task);
     }
 
     /** Runs a task when the unit that has borrowed the underlying connection ends. */

@@ -19,6 +19,8 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
 
     private volatile Phase phase = Phase.HIDDEN;
-    private volatile @Nullable Runnable onRollback;
+    private final Set<Runnable> onRollback = ConcurrentHashMap.newKeySet();
 
     /** The manager's report that the decision has committed, but another resource may not have. */
     private @Nullable HeuristicMixedException mixed;
@@ -77,7 +79,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     }
 
     public void onRollback(Runnable task) {
-        onRollback = task;
+        onRollback.add(task);
     }
 
     /** Returns an enlisted connection whose statements are tracked. */
@@ -226,9 +228,8 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     public void afterCompletion(int status) {
-        Runnable task = onRollback;
-        if (task != null && status == Status.STATUS_ROLLEDBACK) {
-            task.run();
+        if (status == Status.STATUS_ROLLEDBACK) {
+            onRollback.forEach(Runnable::run);
         }
         PendingUnit left = pending;
         if (!isEnding() && left != null && left.isFree()) {

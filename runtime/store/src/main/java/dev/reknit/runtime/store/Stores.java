@@ -232,6 +232,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
             known.ifPresent(each -> addHook());
             shared.put(name, known);
+            readJoining(name, settings);
         }
         return known.orElse(null);
     }
@@ -352,8 +353,13 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
-        joinsByName.put(name, settings.flag(JOIN, false));
+        readJoining(name, settings);
         return settings;
+    }
+
+    private void readJoining(String name, StoreSettings settings) {
+        boolean isExact = shared.getOrDefault(name, Optional.empty()).filter(SharedStore::isExact).isPresent();
+        joinsByName.put(name, settings.flag(JOIN, isExact));
     }
 
     private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {

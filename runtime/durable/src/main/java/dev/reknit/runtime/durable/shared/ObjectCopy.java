@@ -25,6 +25,7 @@ import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import java.util.Objects;
@@ -59,9 +60,11 @@ final class ObjectCopy {
     private final SharedHome home;
     private final Object self;
     /** The {@link SharedObject}, which is attached to each successive {@link DurableObject}. */
-    private final ObjectExtension extension;
+    private final SharedObject extension;
     /** What the constructor has left in the object, which a reload restores before it recovers the state. */
     private final ConstructedState constructed;
+
+    private final OutsideEdits edits;
 
     private volatile DurableObject durable;
 
@@ -85,8 +88,11 @@ final class ObjectCopy {
     /** The state that the running reload reads; null unless it keeps parts. */
     private @Nullable GraphDecoding reloaded;
 
-    /** Null until a failed call has caused a reload that replaces an edited part. */
-    private @Nullable DetachedParts detachedParts;
+    /** The objects that a call has written whose commit has failed, until the reload. */
+    private List<Object> failedWrites = List.of();
+
+    /** The number of reloads that have kept an edit since the last commit. */
+    private int reloadsWithEdits;
 
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
@@ -153,7 +159,7 @@ final class ObjectCopy {
      */
     private boolean reloadedWithoutNewFile;
 
-    ObjectCopy(SharedHome home, DurableObject durable, Image image, ObjectExtension extension) {
+    ObjectCopy(SharedHome home, DurableObject durable, Image image, SharedObject extension) {
         this.home = home;
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
@@ -164,7 +170,15 @@ final class ObjectCopy {
         this.wasSaved = isSaved(durable);
         this.isPristine = !wasSaved;
         this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
-        durable.context().extend(extension);
+        this.edits = new OutsideEdits(home, this, self, home.isExact() && !durable.type().isOfRuntime());
+        attach(durable);
+    }
+
+    private void attach(DurableObject next) {
+        next.context().extend(extension);
+        if (edits.isExact) {
+            Residence.guardWrites(next.unsaved().table().keeper(), edits::beforeWrite);
+        }
     }
 
     // ---- the two counters
@@ -225,6 +239,7 @@ final class ObjectCopy {
     }
 
     private void catchUpOrReload(Version version) {
+        edits.find(/* isComplete= */ false);
         boolean isIntact = !image.isDiscarded();
         if (tryCatchUp(version)) {
             reloadedWithoutNewFile = false;
@@ -233,6 +248,10 @@ final class ObjectCopy {
         reloadedWithoutNewFile = true; // Stays set if the reload fails.
         reload(version.open(), isIntact);
         reloadedWithoutNewFile = !noteNewestFile();
+        // An edit prevents catching up. One that no call follows, as that of a lazy getter, is therefore committed.
+        if (!edits.isExact && foreignChanges().hasUncommittedEdits() && ++reloadsWithEdits == 2) {
+            extension.commitLater(() -> {});
+        }
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
@@ -301,7 +320,7 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    private ForeignChanges foreignChanges() {
+    ForeignChanges foreignChanges() {
         return foreignChanges(durable.unsaved());
     }
 
@@ -331,11 +350,7 @@ final class ObjectCopy {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
         boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
-        if (!isIntact && detachedParts != null) {
-            detachedParts.failed(
-                    foreignChanges().uncommittedWrites(), former.unsaved().table());
-        }
-        losesChanges |= closeFormer(former, next);
+        losesChanges = (closeFormer(former, next) || losesChanges) && !edits.isExact;
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
             List<String> formerNames = store.contents()
@@ -351,9 +366,7 @@ final class ObjectCopy {
 
             // Keep the live parts, unless the new image does not continue the history of the old one.
             if (next.follows(image)) {
-                replacedState = new Former(
-                        foreignChanges(),
-                        foreignChanges().takeParts(constructed.keptParts(), returnedCollections, isIntact));
+                replacedState = new Former(foreignChanges(), takeParts(isIntact));
             }
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
@@ -361,9 +374,10 @@ final class ObjectCopy {
             if (reloaded != null && foreignChanges().resumeEdits(reloaded)) {
                 losesChanges = false;
             }
-            LocalEdits edits = replacedState == null ? null : replacedState.parts.edits();
-            noteDetached(edits == null || isIntact ? List.of() : edits.detached());
-            if (edits != null && edits.isAnyOverwritten(losesChanges)) {
+            LocalEdits found = replacedState == null ? null : replacedState.parts.edits();
+            edits.reloaded(found);
+            failedWrites = List.of();
+            if (found != null && found.isAnyOverwritten(losesChanges)) {
                 ObjectContext closed = former.context(); // Each loss is reported, not only the first of the store.
                 closed.store().report(StoreCode.CHANGE_AFTER_CLOSE, closed, closed.whyNotReady());
                 losesChanges = false;
@@ -384,13 +398,17 @@ final class ObjectCopy {
         }
     }
 
-    private void noteDetached(List<Object> replaced) {
-        if (detachedParts == null && !replaced.isEmpty()) {
-            detachedParts = new DetachedParts();
+    private LiveParts takeParts(boolean isIntact) {
+        LocalEdits.Mode unlessExact = isIntact ? LocalEdits.Mode.KEEP : LocalEdits.Mode.DETACH;
+        LiveParts parts = foreignChanges()
+                .takeParts(constructed.keptParts(), returnedCollections, edits.isExact ? LocalEdits.Mode.EXACT : unlessExact);
+        if (edits.isExact) {
+            // The parts have no owner during the reload. As orphans, they still reject the writes of other threads.
+            ClosedParts.mark(self, parts.table().keeper());
+        } else if (!failedWrites.isEmpty()) {
+            Objects.requireNonNull(parts.edits()).resetWithHolders(failedWrites);
         }
-        if (detachedParts != null) {
-            detachedParts.reloaded(replaced, durable.unsaved().table());
-        }
+        return parts;
     }
 
     /** Closes the {@code DurableObject} that a reload replaces, and returns whether it has unsaved changes. */
@@ -442,7 +460,8 @@ final class ObjectCopy {
     }
 
     private void replaceDurable(DurableObject former, DurableObject successor, DurableStore store) {
-        successor.context().extend(extension);
+        attach(successor);
+        foreignChanges(successor.unsaved()).succeed(foreignChanges());
         successor.origin().succeed(former.origin());
         store.claims().claim(successor);
         durable = successor;
@@ -507,16 +526,18 @@ final class ObjectCopy {
 
     // ---- commits and checkpoints
 
-    /** As {@link DetachedParts#check}. */
-    void checkDetached(List<Object> written) {
-        if (detachedParts != null) {
-            detachedParts.check(written, durable);
-        }
+    /** Notes that a call which has written some objects has not committed, and has the next use reload the object. */
+    void notCommitted(List<Object> written) {
+        image.discard();
+        failedWrites = written;
+        reloadsWithEdits = 0;
     }
 
     /** Notes that the database has committed all writes of this process. */
     void committed() {
         foreignChanges().committed();
+        edits.committed();
+        reloadsWithEdits = 0;
     }
 
     /** Returns a hash of the field types of the state's classes. */
@@ -731,6 +752,10 @@ final class ObjectCopy {
 
     DurableObject durable() {
         return durable;
+    }
+
+    OutsideEdits edits() {
+        return edits;
     }
 
     Image image() {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
@@ -116,7 +117,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(collection());
         noteKey(key, log);
         noteValue(key, value);
         Link<K, V> link = new Link<>(this, key, value);
@@ -175,7 +176,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void clear() {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(collection());
         modCount++;
         if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
             // The undo entry takes over the old table with its links, so nothing is copied.
@@ -193,7 +194,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(collection());
         if (log != null && logsByKeyElseCopy(log)) {
             ChainUndo.logPresent(this, link, mayMove, log);
         }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
@@ -76,6 +77,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
+        TrackedCollection.beginWrite(collection);
         modCount++;
         int index = size;
         if (index == array.length) {
@@ -92,6 +94,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void poll() {
+        TrackedCollection.beginWrite(collection);
         E moved = removeLast();
         try {
             if (size > 0) {
@@ -105,6 +108,7 @@ final class LoggedHeap<E> extends SpliceSource {
     /** Removes an element. Returns the last element if it has moved to a position before the index; otherwise null. */
     @Nullable
     E removeAt(int index) {
+        TrackedCollection.beginWrite(collection);
         try {
             return removeAndSift(index);
         } finally {
@@ -146,6 +150,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void clear() {
+        TrackedCollection.beginWrite(collection);
         modCount++;
         saveAll();
         Arrays.fill(array, 0, size, null);
@@ -155,6 +160,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     boolean removeIf(Predicate<? super E> filter) {
+        TrackedCollection.beginWrite(collection);
         int expected = ++modCount;
         BitSet removed = new BitSet();
         int end = size;

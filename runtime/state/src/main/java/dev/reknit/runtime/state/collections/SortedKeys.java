@@ -73,7 +73,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         if (ofMap) {
             throw new UnsupportedOperationException();
         }
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(contents.collection());
         contents.noteKey(element, log);
         saveBeforeChange(element, log);
         return view.add(element) && contents.reportSuccess(element, log);
@@ -92,7 +92,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(contents.collection());
         saveBeforeChange((E) element, log);
         return view.remove(element) && contents.reportSuccess(element, log);
     }
@@ -109,7 +109,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E pollLogged(E next, boolean first) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(contents.collection());
         contents.saveBeforeChange(next, log);
         E polled = first ? view.pollFirst() : view.pollLast();
         contents.reportWrite(next, log);

@@ -97,37 +97,37 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     @Override
     public boolean add(E e) {
-        return reportWrite(list.addIfAbsent(e));
+        return reportWrite(listToWrite().addIfAbsent(e));
     }
 
     @Override
     public boolean addAll(Collection<? extends E> c) {
-        return reportWrite(list.addAllAbsent(c) > 0);
+        return reportWrite(listToWrite().addAllAbsent(c) > 0);
     }
 
     @Override
     public boolean remove(@Nullable Object o) {
-        return reportWrite(list.remove(o));
+        return reportWrite(listToWrite().remove(o));
     }
 
     @Override
     public boolean removeAll(Collection<?> c) {
-        return reportWrite(list.removeAll(c));
+        return reportWrite(listToWrite().removeAll(c));
     }
 
     @Override
     public boolean retainAll(Collection<?> c) {
-        return reportWrite(list.retainAll(c));
+        return reportWrite(listToWrite().retainAll(c));
     }
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
-        return reportWrite(list.removeIf(filter));
+        return reportWrite(listToWrite().removeIf(filter));
     }
 
     @Override
     public void clear() {
-        reportWrite(list.removeIf(element -> true));
+        reportWrite(listToWrite().removeIf(element -> true));
     }
 
     @Override
@@ -155,6 +155,11 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     @Override
     public void reknit$mark(long now) {
         mark = now;
+    }
+
+    private TrackedCopyOnWriteArrayList<E> listToWrite() {
+        TrackedCollection.beginWrite(this);
+        return list;
     }
 
     private boolean reportWrite(boolean changed) {

@@ -113,7 +113,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public boolean add(E element) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(this);
         contents.saveBeforePut(element, log);
         return super.add(element) && contents.reportSuccess(element, log);
     }
@@ -130,14 +130,14 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(this);
         contents.saveBeforeChange((E) element, log);
         return super.remove(element) && contents.reportSuccess(element, log);
     }
 
     @Override
     public void clear() {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(this);
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
             log.begin(2, 0);
@@ -170,7 +170,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beginWrite(this);
         contents.saveBeforeChange(next, log);
         E polled = first ? super.pollFirst() : super.pollLast();
         contents.reportWrite(next, log);

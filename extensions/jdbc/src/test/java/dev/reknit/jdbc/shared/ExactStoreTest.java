@@ -1,0 +1,231 @@
+package dev.reknit.jdbc.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.Bookings;
+import dev.reknit.jdbc.Bookings.Booking;
+import dev.reknit.jdbc.Bookings.Kind;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.event.StoreCode;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** With {@code shared = exact}, a part changes only in a call or a transaction that has locked its object. */
+@Tag("integration")
+@Timeout(120)
+class ExactStoreTest extends TwoBookingNodes {
+    private static void assertRefused(Runnable task) {
+        assertThatThrownBy(task::run).isInstanceOf(RefusedCallException.class).hasMessageContaining("change a copy");
+    }
+
+    @Test
+    void writeWithoutTheLock_throwsBeforeItChangesAnything() {
+        start("exact", Kind.WOVEN);
+        Booking held = here.find(1);
+
+        assertRefused(() -> held.add(1));
+        assertRefused(() -> held.add(1));
+        assertRefused(held::notes);
+        assertRefused(here.assignment(1, 5));
+        assertRefused(here.unlocked(() -> held.add(1)));
+        assertRefused(() -> transaction(true, true, () -> here.find(1).add(1)));
+        here.atomically(() -> assertThatThrownBy(one.start(held::notes)::join).hasCauseInstanceOf(RefusedCallException.class));
+
+        save(held);
+        assertCredits(100, 100, 100);
+        assertThat(one.warnings()).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void trackedCollections_rejectTheirMutators() {
+        start("exact", Kind.WOVEN);
+        List<Object> all = here.collections();
+        String before = all.toString();
+
+        for (Object each : all) {
+            if (each instanceof Map) {
+                Map<Integer, Integer> map = (Map<Integer, Integer>) each;
+                assertRefused(() -> map.put(1, 5));
+                assertRefused(() -> map.putAll(Map.of(7, 7)));
+                assertRefused(() -> map.merge(1, 5, Integer::sum));
+                assertRefused(() -> map.computeIfAbsent(7, key -> 7));
+                assertRefused(() -> map.replaceAll((key, value) -> 0));
+                assertRefused(() -> map.remove(1));
+                assertRefused(() -> map.values().remove(1));
+                assertRefused(() -> map.entrySet().iterator().next().setValue(9));
+                assertRefused(map::clear);
+                assertThat(map.computeIfAbsent(1, key -> 7)).isOne();
+            } else {
+                Collection<Integer> some = (Collection<Integer>) each;
+                assertRefused(() -> some.add(7));
+                assertRefused(() -> some.addAll(List.of(7)));
+                assertRefused(() -> some.remove(1));
+                assertRefused(() -> some.removeIf(any -> true));
+                assertRefused(() -> some.retainAll(List.of()));
+                assertRefused(some::clear);
+                if (some instanceof List<Integer> list) {
+                    assertRefused(() -> list.sort(Collections.reverseOrder()));
+                    assertRefused(() -> list.subList(0, 1).set(0, 9));
+                } else if (some instanceof Queue<Integer> queue) {
+                    assertRefused(queue::poll);
+                }
+            }
+        }
+
+        assertThat(here.collections()).hasToString(before);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void findEditSave_followsItsTransaction(Kind kind) {
+        start("exact", kind);
+        for (boolean commits : List.of(false, true, false)) {
+            transaction(false, commits, () -> {
+                Booking found = here.find(1);
+                found.add(-30);
+                save(found);
+            });
+            transaction(false, commits, () -> here.newest().add(5));
+            payThere(2, 1);
+        }
+        here.unlocked(() -> here.newest().add(5)).run();
+
+        assertCredits(70, 103, 110);
+        assertThat(one.events.withCode(StoreCode.SHARED_EDIT_DISCARDED)).isEmpty();
+    }
+
+    @Test
+    void directWriteOfAMethodThatBeganBeforeItsQuery_followsTheTransaction() {
+        start("exact", Kind.WOVEN);
+
+        transaction(false, false, here.assignment(1, 5));
+        transaction(false, true, here.assignment(2, 6));
+
+        assertCredits(100, 6, 100);
+    }
+
+    @Test
+    void queryOfAValue_orInAReadOnlyTransaction_locksNothing() {
+        start("exact", Kind.WOVEN);
+        Runnable removal = () -> other.start(() -> there.remove(3)).join();
+
+        transaction(false, true, () -> {
+            assertThat(here.credit(1)).isEqualTo(100);
+            removal.run();
+        });
+        transaction(true, true, () -> {
+            assertThat(here.find(3)).isNull();
+            removal.run();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void copiesAndRemovedParts_canBeEdited(Kind kind) {
+        start("exact", kind);
+        Booking copy = here.copyOf(1);
+        Booking removed = here.remove(2);
+
+        copy.add(1);
+        removed.add(2);
+        assertThat(here.find(3).toString()).isNotEmpty(); // May fill a transient field.
+        save(copy, removed);
+
+        assertCredits(101, 102, 100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "3, true", "300, false", "300, true"})
+    void unwovenTransfer_isRejectedWhole(int count, boolean isChangedElsewhere) {
+        start("exact", Kind.UNWOVEN, count);
+        Booking from = here.find(1);
+        Booking to = here.find(2);
+        IntStream.rangeClosed(3, count).forEach(here::find); // Calls no longer compare the first two.
+        save();
+        from.add(-30);
+        to.add(30);
+        if (isChangedElsewhere) {
+            payThere(1, 1);
+        }
+
+        assertRefused(() -> save(from, to));
+        assertRefused(() -> save(from, to));
+
+        save();
+        for (Bookings each : List.of(here, there)) {
+            assertThat(List.of(each.credit(1), each.credit(2))).containsExactly(isChangedElsewhere ? 101 : 100, 100);
+        }
+    }
+
+    @Test
+    void unwovenEditDuringAnotherCall_isStoredByNeither() {
+        start("exact", Kind.UNWOVEN);
+        here.atomically(() -> here.find(1).notes().add("old"));
+        Booking held = here.find(1);
+        List<String> notes = held.notes();
+        Bookings repository = here;
+        ThreadLocal<Runnable> edit = ThreadLocal.withInitial(() -> () -> one.start(() -> notes.add("new")).join());
+
+        assertRefused(() -> repository.pay(repository.find(2), 1, () -> edit.get().run()));
+        assertRefused(() -> save(held));
+
+        assertCredits(100, 100, 100);
+        assertThat(there.find(1).notes()).containsExactly("old");
+    }
+
+    @Test
+    void checkpoint_storesNoEdit() {
+        start("exact", Kind.UNWOVEN);
+        Booking held = here.find(1);
+        held.add(1);
+
+        Checkpoints.checkpoint(here);
+
+        assertRefused(() -> save(held));
+        assertCredits(100, 100, 100);
+    }
+
+    @Test
+    void replacedPart_cannotEraseAForeignChange() {
+        start("exact", Kind.CACHING);
+        Booking held = here.find(1);
+        payThere(1, 5);
+
+        assertRefused(() -> here.put(held));
+
+        assertCredits(105, 100, 100);
+    }
+
+    @Test
+    void unknownMode_isRejected() {
+        assertThatThrownBy(() -> get(one.set("shared", "strict"))).hasMessageContainingAll("strict", "exact");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WOVEN", "UNWOVEN"})
+    void saveAmongManyBookings_allocatesLittle(Kind kind) {
+        start("exact", kind, 10_000);
+
+        long[] bytes = IntStream.rangeClosed(1, 21).mapToLong(id -> {
+            Booking copy = here.copyOf(id);
+            copy.add(1);
+            return allocatedBy(() -> save(copy));
+        }).sorted().toArray();
+
+        System.out.println("A save of a " + kind + " booking allocates " + bytes[10] + " bytes");
+        assertThat(bytes[10]).isLessThan(100_000);
+    }
+}
