@@ -78,7 +78,8 @@ public final class JdbcStoreProvider implements StoreProvider {
         FolderStoreSettings form = FolderStoreSettings.of(settings);
         long lease = millis(settings, LEASE, Durations.LEASE);
         return SharedStoreTransactions.install(
-                JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form).exact(isExact));
+                JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form)
+                        .exact(isExact));
     }
 
     private static boolean isShared(StoreSettings settings) {

@@ -377,10 +377,13 @@ final class RowTransaction implements VersionedStore.Transaction {
         if (commit == null || commit.writes().isEmpty()) {
             return false;
         }
-        if (commit.from().isBlank() && (now.isBlank() || now.id() != commit.from().id())) {
+        if (commit.from().isBlank()
+                && (now.isBlank() || now.id() != commit.from().id())) {
             return true; // The row that the commit would have filled does not exist.
         }
-        return store.call(() -> "read " + unanswered, () -> query((connection, again) -> RowWrites.outcome(connection, commit, now)))
+        return store.call(
+                        () -> "read " + unanswered,
+                        () -> query((connection, again) -> RowWrites.outcome(connection, commit, now)))
                 == Outcome.NOT_COMMITTED;
     }
 

@@ -152,10 +152,7 @@ final class SpringConnections {
 
     /** Returns whether this thread is in a transaction that is not read-only, and can still roll back. */
     boolean isInWritingTransaction() {
-        return (boolean) call(isActual)
-                && (boolean) call(isSynchronized)
-                && !isReadOnly()
-                && !isAfterCommit();
+        return (boolean) call(isActual) && (boolean) call(isSynchronized) && !isReadOnly() && !isAfterCommit();
     }
 
     /**

@@ -2,12 +2,12 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.acme.Bookings;
+import com.acme.Bookings.Booking;
+import com.acme.Bookings.Kind;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.AtomicDataSource;
-import dev.reknit.jdbc.Bookings;
-import dev.reknit.jdbc.Bookings.Booking;
-import dev.reknit.jdbc.Bookings.Kind;
 import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.StoreUser;
 import dev.reknit.jdbc.woven.StoredBookings;
@@ -65,7 +65,11 @@ class ExactLedgerTest {
 
     /** A state with unwoven bookings is reloaded after each foreign commit; the other one catches up in place. */
     static Stream<Arguments> cases() {
-        return Stream.of(Arguments.of(Kind.UNWOVEN, "exact"), Arguments.of(Kind.WOVEN, "exact"), Arguments.of(Kind.UNWOVEN, "on")).limit(IS_SLOW ? 3 : 1);
+        return Stream.of(
+                        Arguments.of(Kind.UNWOVEN, "exact"),
+                        Arguments.of(Kind.WOVEN, "exact"),
+                        Arguments.of(Kind.UNWOVEN, "on"))
+                .limit(IS_SLOW ? 3 : 1);
     }
 
     @ParameterizedTest
@@ -76,7 +80,11 @@ class ExactLedgerTest {
             DataSource database = new DriverManagerDataSource(url);
             try (SharedNode node = new SharedNode(database)) {
                 Bookings bookings = TwoBookingNodes.get(node);
-                bookings.saveAll(IntStream.range(0, BOOKINGS).mapToObj(i -> bookings.create(i % 2 == 0 ? Kind.WOVEN : everyOther)).toList(), () -> {});
+                bookings.saveAll(
+                        IntStream.range(0, BOOKINGS)
+                                .mapToObj(i -> bookings.create(i % 2 == 0 ? Kind.WOVEN : everyOther))
+                                .toList(),
+                        () -> {});
             }
             serve(url, new JdbcTemplate(database), List.of("exact", secondMode));
             try (SharedNode node = new SharedNode(database)) {
@@ -112,12 +120,14 @@ class ExactLedgerTest {
 
     private Server start(String url, String mode) throws IOException {
         StoreUser process = StoreUser.startWoven(Requests.class, url, mode, "" + ++started, "" + seed);
-        Thread reader = new Thread(() -> process.answers().filter(each -> each.endsWith(".")).forEach(each -> {
-            String[] words = each.split(" ", 2);
-            if (outcomes.put(words[0], words[1]) != null) {
-                answered.incrementAndGet();
-            }
-        }));
+        Thread reader = new Thread(() -> process.answers()
+                .filter(each -> each.endsWith("."))
+                .forEach(each -> {
+                    String[] words = each.split(" ", 2);
+                    if (outcomes.put(words[0], words[1]) != null) {
+                        answered.incrementAndGet();
+                    }
+                }));
         reader.start();
         return new Server(process, reader);
     }
@@ -128,7 +138,12 @@ class ExactLedgerTest {
             List<String> notes = each.copy().notes();
             notes.forEach(note -> halves.merge(note.substring(1), 1, Integer::sum));
             assertThat(notes).as("seed %d", seed).doesNotHaveDuplicates();
-            assertThat(each.credit()).as("seed %d", seed).isEqualTo(100 + notes.stream().mapToInt(note -> note.startsWith("+") ? 1 : -1).sum());
+            assertThat(each.credit())
+                    .as("seed %d", seed)
+                    .isEqualTo(100
+                            + notes.stream()
+                                    .mapToInt(note -> note.startsWith("+") ? 1 : -1)
+                                    .sum());
         }
         Map<String, Integer> counts = new HashMap<>();
         outcomes.values().forEach(each -> counts.merge(each, 1, Integer::sum));
@@ -142,7 +157,9 @@ class ExactLedgerTest {
                 case "began.", "unknown." -> List.of(0, 2);
                 default -> throw new AssertionError("seed " + seed + ": " + outcome);
             };
-            assertThat(halves.getOrDefault(id, 0)).as("seed %d: %s %s", seed, id, outcome).isIn(allowed);
+            assertThat(halves.getOrDefault(id, 0))
+                    .as("seed %d: %s %s", seed, id, outcome)
+                    .isIn(allowed);
         });
     }
 
@@ -154,12 +171,15 @@ class ExactLedgerTest {
             Environment.system().configuration().set("reknit.store.default.shared", arguments[1]);
             HikariDataSource pool = new HikariDataSource();
             pool.setJdbcUrl(arguments[0]);
-            TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(AtomicDataSource.of(pool)));
-            Requests requests = new Requests(Checkpoints.get(StoredBookings.class, "shop"), template, arguments[1].equals("exact"));
+            TransactionTemplate template =
+                    new TransactionTemplate(new DataSourceTransactionManager(AtomicDataSource.of(pool)));
+            Requests requests =
+                    new Requests(Checkpoints.get(StoredBookings.class, "shop"), template, arguments[1].equals("exact"));
             for (int i = 0; i < 6; i++) {
                 String name = arguments[2] + "/" + i + "/";
                 Random random = new Random(Long.parseLong(arguments[3]) + name.hashCode());
-                new Thread(() -> IntStream.iterate(0, n -> n + 1).forEach(n -> requests.answer(name + n, random))).start();
+                new Thread(() -> IntStream.iterate(0, n -> n + 1).forEach(n -> requests.answer(name + n, random)))
+                        .start();
             }
             System.in.readAllBytes();
             Runtime.getRuntime().halt(0);

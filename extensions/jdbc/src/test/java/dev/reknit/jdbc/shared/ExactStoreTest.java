@@ -3,14 +3,15 @@ package dev.reknit.jdbc.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.acme.Bookings;
+import com.acme.Bookings.Booking;
+import com.acme.Bookings.Kind;
 import dev.reknit.RefusedCallException;
-import dev.reknit.jdbc.Bookings;
-import dev.reknit.jdbc.Bookings.Booking;
-import dev.reknit.jdbc.Bookings.Kind;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreCode;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -41,7 +42,8 @@ class ExactStoreTest extends TwoBookingNodes {
         assertRefused(here.assignment(1, 5));
         assertRefused(here.unlocked(() -> held.add(1)));
         assertRefused(() -> transaction(true, true, () -> here.find(1).add(1)));
-        here.atomically(() -> assertThatThrownBy(one.start(held::notes)::join).hasCauseInstanceOf(RefusedCallException.class));
+        here.atomically(
+                () -> assertThatThrownBy(one.start(held::notes)::join).hasCauseInstanceOf(RefusedCallException.class));
 
         save(held);
         assertCredits(100, 100, 100);
@@ -67,7 +69,6 @@ class ExactStoreTest extends TwoBookingNodes {
                 assertRefused(() -> map.values().remove(1));
                 assertRefused(() -> map.entrySet().iterator().next().setValue(9));
                 assertRefused(map::clear);
-                assertThat(map.computeIfAbsent(1, key -> 7)).isOne();
             } else {
                 Collection<Integer> some = (Collection<Integer>) each;
                 assertRefused(() -> some.add(7));
@@ -176,10 +177,11 @@ class ExactStoreTest extends TwoBookingNodes {
         here.atomically(() -> here.find(1).notes().add("old"));
         Booking held = here.find(1);
         List<String> notes = held.notes();
-        Bookings repository = here;
-        ThreadLocal<Runnable> edit = ThreadLocal.withInitial(() -> () -> one.start(() -> notes.add("new")).join());
+        // The call cannot reach the list through a thread-local variable, and so does not copy it.
+        ThreadLocal<Runnable> edit = ThreadLocal.withInitial(
+                () -> () -> one.start(() -> notes.add("new")).join());
 
-        assertRefused(() -> repository.pay(repository.find(2), 1, () -> edit.get().run()));
+        assertRefused(() -> here.pay(here.find(2), 1, () -> edit.get().run()));
         assertRefused(() -> save(held));
 
         assertCredits(100, 100, 100);
@@ -210,6 +212,34 @@ class ExactStoreTest extends TwoBookingNodes {
     }
 
     @Test
+    void listThatACopyHasReplaced_stillRejectsWrites() {
+        start("exact", Kind.WOVEN);
+        List<?> held = (List<?>) here.collections().get(0);
+        there.atomically(() -> ((List<?>) there.collections().get(0)).remove(0));
+        assertThat(here.collections().get(0)).isNotSameAs(held);
+
+        assertRefused(held::clear);
+    }
+
+    @Test
+    @SuppressWarnings("JavaUtilDate")
+    void editOfALongHeldDate_isNotSilentlyOverwritten() {
+        start("exact", Kind.WOVEN);
+        there.atomically(() ->
+                IntStream.range(0, 300).forEach(i -> there.collections().add(0, new Date(i))));
+        List<Object> dates = here.collections();
+        Date held = (Date) dates.get(0);
+        IntStream.range(1, 300).forEach(i -> assertThat(dates.get(i)).isNotSameAs(held));
+        save();
+
+        held.setTime(-1);
+        there.atomically(() -> ((Date) there.collections().get(0)).setTime(7));
+
+        assertRefused(this::save);
+        assertThat(here.collections().get(0)).isEqualTo(new Date(7));
+    }
+
+    @Test
     void unknownMode_isRejected() {
         assertThatThrownBy(() -> get(one.set("shared", "strict"))).hasMessageContainingAll("strict", "exact");
     }
@@ -217,13 +247,16 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource(names = {"WOVEN", "UNWOVEN"})
     void saveAmongManyBookings_allocatesLittle(Kind kind) {
-        start("exact", kind, 10_000);
+        start("exact", kind, MANY);
 
-        long[] bytes = IntStream.rangeClosed(1, 21).mapToLong(id -> {
-            Booking copy = here.copyOf(id);
-            copy.add(1);
-            return allocatedBy(() -> save(copy));
-        }).sorted().toArray();
+        long[] bytes = IntStream.rangeClosed(1, 21)
+                .mapToLong(id -> {
+                    Booking copy = here.copyOf(id);
+                    copy.add(1);
+                    return allocatedBy(() -> save(copy));
+                })
+                .sorted()
+                .toArray();
 
         System.out.println("A save of a " + kind + " booking allocates " + bytes[10] + " bytes");
         assertThat(bytes[10]).isLessThan(100_000);

@@ -3,8 +3,8 @@ package dev.reknit.jdbc.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.jdbc.Bookings.Booking;
-import dev.reknit.jdbc.Bookings.Kind;
+import com.acme.Bookings.Booking;
+import com.acme.Bookings.Kind;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import java.util.List;
@@ -36,8 +36,11 @@ class FailedSharedCommitTest extends TwoBookingNodes {
     }
 
     static Stream<Arguments> cases() {
-        return Stream.of("on", "exact").flatMap(mode -> Stream.of(Kind.WOVEN, Kind.UNWOVEN).flatMap(kind -> Stream.of(Fault.values())
-            .flatMap(fault -> Stream.of(false, true).map(isAtomic -> Arguments.of(mode, kind, fault, isAtomic)))));
+        return Stream.of("on", "exact")
+                .flatMap(mode -> Stream.of(Kind.WOVEN, Kind.UNWOVEN)
+                        .flatMap(kind -> Stream.of(Fault.values())
+                                .flatMap(fault -> Stream.of(false, true)
+                                        .map(isAtomic -> Arguments.of(mode, kind, fault, isAtomic)))));
     }
 
     FailedSharedCommitTest(String mode, Kind kind, Fault fault, boolean isAtomic) {
@@ -51,16 +54,21 @@ class FailedSharedCommitTest extends TwoBookingNodes {
     /** Fails the commit of a call, and has the other application commit meanwhile. */
     private void fail(Consumer<Runnable> call, Runnable foreign) {
         assertThatThrownBy(() -> run(call, () -> {
-            if (fault == Fault.UNANSWERED) {
-                one.wire.setDown(true);
-            } else {
-                one.wire.cutAt(one.wire.messages() + 1, false);
-                one.wire.before(one.wire.messages() + 2, () -> other.start(() -> {
-                    foreign.run();
-                    return true;
-                }).join());
-            }
-        })).isInstanceOf(StoreException.class).hasMessageContaining(fault == Fault.UNANSWERED ? "unknown" : "not committed");
+                    if (fault == Fault.UNANSWERED) {
+                        one.wire.setDown(true);
+                    } else {
+                        one.wire.cutAt(one.wire.messages() + 1, false);
+                        one.wire.before(
+                                one.wire.messages() + 2,
+                                () -> other.start(() -> {
+                                            foreign.run();
+                                            return true;
+                                        })
+                                        .join());
+                    }
+                }))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContaining(fault == Fault.UNANSWERED ? "unknown" : "not committed");
         one.wire.setDown(false);
         if (fault == Fault.UNANSWERED) {
             foreign.run();
@@ -96,8 +104,10 @@ class FailedSharedCommitTest extends TwoBookingNodes {
     void repeatedInsertion_thatWasStoredWithoutAnAnswer_isAppliedOnce() {
         Booking ours = here.create(kind);
 
-        assertThatThrownBy(() -> run(then -> here.saveAll(List.of(ours), then),
-                () -> one.wire.beforeCommit(() -> one.wire.endAt(one.wire.messages(), true, () -> {})))).hasMessageContaining("unknown");
+        assertThatThrownBy(() -> run(
+                        then -> here.saveAll(List.of(ours), then),
+                        () -> one.wire.beforeCommit(() -> one.wire.endAt(one.wire.messages(), true, () -> {}))))
+                .hasMessageContaining("unknown");
         one.wire.setDown(false);
         payThere(1, 1);
         save(ours);

@@ -2,8 +2,8 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.jdbc.Bookings.Booking;
-import dev.reknit.jdbc.Bookings.Kind;
+import com.acme.Bookings.Booking;
+import com.acme.Bookings.Kind;
 import dev.reknit.jdbc.Instance;
 import dev.reknit.runtime.event.StoreCode;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ class ReportedEditsTest extends TwoBookingNodes {
 
     @Test
     void readsAfterALazyGetter_catchUpInPlaceAgain() {
-        start("on", Kind.WOVEN, 10_000);
+        start("on", Kind.WOVEN, MANY);
         assertThat(here.find(1).notes()).isEmpty();
         for (int i = 0; i < 2; i++) {
             payThere(2, 1);
@@ -103,12 +103,15 @@ class ReportedEditsTest extends TwoBookingNodes {
         }
         Instance.await(() -> there.find(1).hasNotes());
 
-        long[] bytes = IntStream.range(0, 9).mapToLong(any -> {
-            payThere(2, 1);
-            return allocatedBy(() -> here.find(2));
-        }).sorted().toArray();
+        long[] bytes = IntStream.range(0, 9)
+                .mapToLong(any -> {
+                    payThere(2, 1);
+                    return allocatedBy(() -> here.find(2));
+                })
+                .sorted()
+                .toArray();
 
         System.out.println("A read after a foreign commit allocates " + bytes[4] + " bytes");
-        assertThat(bytes[4]).isLessThan(500_000);
+        assertThat(bytes[4]).isLessThan(100_000);
     }
 }

@@ -2,11 +2,11 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.acme.Bookings;
+import com.acme.Bookings.Booking;
+import com.acme.Bookings.Kind;
 import com.sun.management.ThreadMXBean;
 import dev.reknit.jdbc.AtomicDataSource;
-import dev.reknit.jdbc.Bookings;
-import dev.reknit.jdbc.Bookings.Booking;
-import dev.reknit.jdbc.Bookings.Kind;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -21,6 +21,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Two applications on one database, which has the bookings 1 to 3. */
 abstract class TwoBookingNodes {
     static final Class<?> BOOKINGS = WovenClasses.load("StoredBookings");
+    static final int MANY = Boolean.getBoolean("reknit.slow") ? 10_000 : 1_000;
 
     private final DataSource database = TestDatabase.emptyInMemory();
     final SharedNode one = new SharedNode(database).pause();
@@ -36,7 +37,11 @@ abstract class TwoBookingNodes {
     void start(String mode, Kind kind, int count) {
         there = get(other.set("shared", mode));
         Booking first = there.create(kind);
-        there.saveAll(IntStream.range(0, count).mapToObj(i -> i < 3 ? there.create(kind) : first.copy()).toList(), () -> {});
+        there.saveAll(
+                IntStream.range(0, count)
+                        .mapToObj(i -> i < 3 ? there.create(kind) : first.copy())
+                        .toList(),
+                () -> {});
         Checkpoints.checkpoint(there);
         here = get(one.set("shared", mode));
     }

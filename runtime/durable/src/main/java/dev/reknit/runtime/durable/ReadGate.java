@@ -197,6 +197,7 @@ public final class ReadGate {
                 lookup.findSpecial(owner, bodyName, type, owner)
                         .asFixedArity()
                         .asType(MethodType.genericMethodType(type.parameterCount() + 1))
-                        .asSpreader(Object[].class, type.parameterCount()), type.returnType());
+                        .asSpreader(Object[].class, type.parameterCount()),
+                type.returnType());
     }
 }

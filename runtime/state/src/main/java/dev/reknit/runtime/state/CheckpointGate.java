@@ -134,7 +134,8 @@ public final class CheckpointGate {
         CommitListener listener = InstanceLock.listenerOf(self);
         if (listener != null
                 && listener.joinsTransactions()
-                && (!plan.readOnly() || listener.queryJoinsTransaction(plan.method().method().getReturnType()))
+                && (!plan.readOnly()
+                        || listener.queryJoinsTransaction(plan.method().method().getReturnType()))
                 && UndoLog.ofThread().mayJoinTransaction(self)) {
             listener.joinTransaction(this);
         }

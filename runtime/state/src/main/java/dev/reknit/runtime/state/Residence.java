@@ -93,6 +93,15 @@ public interface Residence {
         WriteGuard.install(keeper, check);
     }
 
+    /** Gives a keeper the {@linkplain #guardWrites check} of one from which it takes parts, if that has any. */
+    @Internal
+    static void guardWritesLike(Keeper keeper, Keeper former) {
+        Consumer<Object> check = former.writeCheck;
+        if (check != null) {
+            WriteGuard.install(keeper, check);
+        }
+    }
+
     /** The step of the default {@link #enter} before it takes the lock. Unused if {@code enter} is overridden. */
     void awaitHandover();
 

@@ -21,14 +21,20 @@ final class SharedCommit {
     private final Map<Object, List<Saved<?, ?>>> newEntities = new IdentityHashMap<>(2);
 
     void copyIfNewEntity(Object object, Residence.Completion call) {
-        if (newEntities.containsKey(object) || !call.mayStore(object.getClass()) || call.hasPart(object) || !PartOwners.unlocked(object).isEmpty()) {
+        if (newEntities.containsKey(object)
+                || !call.mayStore(object.getClass())
+                || call.hasPart(object)
+                || !PartOwners.unlocked(object).isEmpty()) {
             return;
         }
         List<Saved<?, ?>> contents = new ArrayList<>(2);
         UndoLog paused = UndoLog.pause();
         try {
             new Wrappers().offer(object, each -> {
-                boolean isSkipped = each != object && (call.hasPart(each) || newEntities.containsKey(each) || !PartOwners.unlocked(each).isEmpty());
+                boolean isSkipped = each != object
+                        && (call.hasPart(each)
+                                || newEntities.containsKey(each)
+                                || !PartOwners.unlocked(each).isEmpty());
                 if (!isSkipped) {
                     copy(each, PartLayout.of(each).forWalk(each).codecs(), contents);
                     newEntities.put(each, each == object ? contents : List.of());
@@ -57,7 +63,10 @@ final class SharedCommit {
             }
         } catch (Throwable failure) {
             try {
-                scope.log.touches().sharedCommit().rollBack(scope, Objects.requireNonNull(call.unconfirmed(isUndone)), failure);
+                scope.log
+                        .touches()
+                        .sharedCommit()
+                        .rollBack(scope, Objects.requireNonNull(call.unconfirmed(isUndone)), failure);
             } catch (Throwable broken) {
                 RestoreFailure.attach(failure, broken);
             }
@@ -107,19 +116,28 @@ final class SharedCommit {
         List<Saved<?, ?>> before = new ArrayList<>(after);
         UndoLog.apart(() -> before.replaceAll(Saved::copyAgain));
         restore(after);
+        Object[] owners = after.stream().map(each -> ownerOf(each.object())).toArray();
         commit.ifLost(() -> {
             for (int i = after.size() - 1; i >= 0; i--) {
-                if (!after.get(i).isUnchanged()) {
-                    before.remove(i); // The application has changed this object since.
+                Object owner = ownerOf(after.get(i).object());
+                if (!after.get(i).isUnchanged() || (owner != null && owner != owners[i])) {
+                    before.remove(i); // The application has changed this object since, or stored it elsewhere.
                 }
             }
             restore(before);
         });
     }
 
+    private static @Nullable Object ownerOf(Object object) {
+        return object instanceof Marked ? Keeper.of(object) : PartOwners.newest(object);
+    }
+
     private static List<Codec<?, ?>> codecsOf(Object object, LogScope scope) {
         return object instanceof TrackedCollection
-                ? Objects.requireNonNull(scope.plan).layouts().ofReceiver(object.getClass()).parts()
+                ? Objects.requireNonNull(scope.plan)
+                        .layouts()
+                        .ofReceiver(object.getClass())
+                        .parts()
                 : PartLayout.of(object).codecs();
     }
 

@@ -13,10 +13,16 @@ public interface TrackedCollection {
     /** Returns the log for a change of a collection, or null outside of scopes. Throws if its owner forbids the change. */
     @Internal
     static @Nullable UndoLog beginWrite(Marked collection) {
+        checkWrite(collection);
+        return UndoLog.current();
+    }
+
+    /** Throws if the owner of a collection forbids this thread to change it. */
+    @Internal
+    static void checkWrite(Marked collection) {
         if (ScopeSlot.hasWriteGuards) {
             WriteGuard.check(collection);
         }
-        return UndoLog.current();
     }
 
     /** Returns the class of an object for messages. A tracked collection has the JDK class that it replaces. */

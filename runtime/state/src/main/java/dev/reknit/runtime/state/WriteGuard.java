@@ -37,9 +37,10 @@ final class WriteGuard {
             }
             // A call may add an orphan to the state again, so its commit decides.
             if (Keeper.isOrphan(part) && UndoLog.isInNoCall() && Orphans.wasGuarded(Keeper.ownerId(part))) {
-                throw new RefusedCallException("Cannot change a " + TrackedCollection.typeOf(part).getName()
-                        + " outside of a call: it is from an earlier state of an object in a store with shared = exact."
-                        + " Get and change the part in one @Journaled or @Atomic method or transaction, or change a copy");
+                throw new RefusedCallException(
+                        "Cannot change a " + TrackedCollection.typeOf(part).getName()
+                                + " outside of a call: it is from an earlier state of an object in a store with shared = exact."
+                                + " Get and change the part in one @Journaled or @Atomic method or transaction, or change a copy");
             }
             if (mark == part.reknit$mark()) { // Otherwise a reload has just given the part a new owner.
                 break;

@@ -358,7 +358,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private void readJoining(String name, StoreSettings settings) {
-        boolean isExact = shared.getOrDefault(name, Optional.empty()).filter(SharedStore::isExact).isPresent();
+        boolean isExact = shared.getOrDefault(name, Optional.empty())
+                .filter(SharedStore::isExact)
+                .isPresent();
         joinsByName.put(name, settings.flag(JOIN, isExact));
     }
 

@@ -19,6 +19,7 @@ import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
@@ -274,6 +275,10 @@ public final class ForeignChanges {
 
     // ---- edits outside of calls
 
+    public boolean hasCommitted() {
+        return highestCommitted != 0;
+    }
+
     /** Returns whether an object has been a part of a committed state, or of the constructed one if none is saved. */
     public boolean isCommitted(Object part) {
         long number = state.table().number(part);
@@ -292,13 +297,24 @@ public final class ForeignChanges {
             if (isComplete) {
                 state.table().compareBeforeCall(pending.foundOutside);
             }
-            return state.watchList().hasHandedOut() && state.compareHandedOut(/* byCall= */ false, pending.foundOutside);
+            return state.watchList().hasHandedOut()
+                    && state.compareHandedOut(/* byCall= */ false, pending.foundOutside);
         });
     }
 
-    /** As {@link #findEdits}, for one part. Returns whether it seems edited. */
+    /** Has each part compared before a record overwrites it. */
+    public void protectEdits() {
+        patch.declineIf(this::findEdit);
+    }
+
+    /**
+     * As {@link #findEdits}, for one part. Returns whether it seems edited. Skips woven objects and arrays, whose
+     * fingerprints may lack the logged writes of calls.
+     */
     public boolean findEdit(Object part) {
-        boolean differs = isCommitted(part) && inspect(() -> state.table().isChanged(part, /* otherwise= */ false));
+        boolean differs = !(part instanceof Marked || part.getClass().isArray())
+                && isCommitted(part)
+                && inspect(() -> state.table().isChanged(part, /* otherwise= */ false));
         if (differs) {
             pending.found(part);
         }
@@ -328,7 +344,8 @@ public final class ForeignChanges {
         boolean unused = inspect(() -> {
             parts.addAll(state.having(candidates));
             StoredGraph base = parts.isEmpty() || !state.hasCheckpoint() ? null : readStored(committedPosition);
-            return base != null && parts.removeIf(LocalEdits.equalIn(base, state.object().types(), state.table()));
+            return base != null
+                    && parts.removeIf(LocalEdits.equalIn(base, state.object().types(), state.table()));
         });
         return parts;
     }

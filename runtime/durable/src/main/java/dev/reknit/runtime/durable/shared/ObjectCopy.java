@@ -7,7 +7,6 @@ import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -170,7 +169,8 @@ final class ObjectCopy {
         this.wasSaved = isSaved(durable);
         this.isPristine = !wasSaved;
         this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
-        this.edits = new OutsideEdits(home, this, self, home.isExact() && !durable.type().isOfRuntime());
+        this.edits = new OutsideEdits(
+                home, this, self, home.isExact() && !durable.type().isOfRuntime());
         attach(durable);
     }
 
@@ -401,7 +401,10 @@ final class ObjectCopy {
     private LiveParts takeParts(boolean isIntact) {
         LocalEdits.Mode unlessExact = isIntact ? LocalEdits.Mode.KEEP : LocalEdits.Mode.DETACH;
         LiveParts parts = foreignChanges()
-                .takeParts(constructed.keptParts(), returnedCollections, edits.isExact ? LocalEdits.Mode.EXACT : unlessExact);
+                .takeParts(
+                        constructed.keptParts(),
+                        returnedCollections,
+                        edits.isExact ? LocalEdits.Mode.EXACT : unlessExact);
         if (edits.isExact) {
             // The parts have no owner during the reload. As orphans, they still reject the writes of other threads.
             ClosedParts.mark(self, parts.table().keeper());
@@ -499,7 +502,10 @@ final class ObjectCopy {
 
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
-        ForeignChanges unused = foreignChanges(); // Created now, to see the first record of a new object.
+        ForeignChanges created = foreignChanges(); // Created now, to see the first record of a new object.
+        if (edits.isExact) {
+            created.protectEdits();
+        }
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.

@@ -13,7 +13,6 @@ import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.WeakReference;
@@ -83,8 +82,9 @@ final class OutsideEdits {
             return;
         }
         if (mayHave(part)) {
-            throw new RefusedCallException("Cannot change a " + TrackedCollection.typeOf(part).getTypeName() + " of "
-                    + context() + ": its store has shared = exact, and this thread has not locked the object" + REMEDY);
+            throw new RefusedCallException(
+                    "Cannot change a " + TrackedCollection.typeOf(part).getTypeName() + " of " + context()
+                            + ": its store has shared = exact, and this thread has not locked the object" + REMEDY);
         }
         removed = new Removed(new WeakReference<>(part), changes);
     }
@@ -106,7 +106,8 @@ final class OutsideEdits {
 
     /** Searches for edits while no call has changed the object. {@code isComplete} includes all untracked parts. */
     void find(boolean isComplete) {
-        if (!context().isReady()) {
+        // After a failed first call, no stored state could show that a difference is only the rollback.
+        if (!context().isReady() || (copy.image().isDiscarded() && !changes().hasCommitted())) {
             return;
         }
         changes().findEdits(isComplete || (isExact && table().compares() && table().comparesLittle()));
@@ -182,7 +183,7 @@ final class OutsideEdits {
 
     // ---- during a call
 
-    /** Compares an object at its first use. Writes to woven objects and arrays may precede their copies. */
+    /** Compares an object at its first use. */
     void copied(Object part) {
         if (!changes().isCommitted(part)) {
             return;
@@ -190,7 +191,7 @@ final class OutsideEdits {
         if (used == null) {
             used = Collections.newSetFromMap(new IdentityHashMap<>(4));
         }
-        if (used.add(part) && !(part instanceof Marked || part.getClass().isArray()) && changes().findEdit(part)) {
+        if (used.add(part) && changes().findEdit(part)) {
             examine(List.of(part));
         }
     }
@@ -257,12 +258,17 @@ final class OutsideEdits {
     /** Has a rollback of this thread's transaction report the edits that are found from now on. Needs no lock. */
     void watchTransaction() {
         if (!isExact && CheckpointGate.hasPools()) {
-            Deciders.of(home.environment()).onRollback(new RollbackReport(new WeakReference<>(this), context().identity(), lastEdit));
+            Deciders.of(home.environment())
+                    .onRollback(new RollbackReport(
+                            new WeakReference<>(this), context().identity(), lastEdit));
         }
     }
 
     /** A transaction keeps the first of these tasks for each object. */
-    private record RollbackReport(WeakReference<OutsideEdits> owner, Identity identity, @Nullable Edit before) implements Runnable {
+    private record RollbackReport(
+            WeakReference<OutsideEdits> owner,
+            Identity identity,
+            @Nullable Edit before) implements Runnable {
         @Override
         public void run() {
             OutsideEdits edits = owner.get();
@@ -284,10 +290,11 @@ final class OutsideEdits {
 
     private void reportKeptSince(@Nullable Edit before) {
         // A transaction that has the lock has searched when it took it.
-        boolean unused = context().isLocked() || copy.durable().calls().betweenCalls(() -> {
-            find(/* isComplete= */ false);
-            return true;
-        });
+        boolean unused = context().isLocked()
+                || copy.durable().calls().betweenCalls(() -> {
+                    find(/* isComplete= */ false);
+                    return true;
+                });
         Edit last = lastEdit;
         if (last != null && !last.equals(before)) {
             report(StoreCode.SHARED_EDIT_NOT_ROLLED_BACK, last.type);

@@ -239,7 +239,8 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
     public boolean mayStore(Class<?> type) {
         Boolean known = storable.get(type);
         if (known == null) {
-            known = objects().anyMatch(each -> each.copy().durable().context().types().covers(type));
+            known = objects()
+                    .anyMatch(each -> each.copy().durable().context().types().covers(type));
             storable.put(type, known);
         }
         return known;
@@ -281,7 +282,9 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
     @Override
     public List<Object> writtenBesideParts() {
         return Objects.requireNonNull(written).stream()
-                .filter(part -> uncommitted().noneMatch(each -> each.object() == part || each.copy().foreignChanges().isCommitted(part)))
+                .filter(part -> uncommitted()
+                        .noneMatch(each -> each.object() == part
+                                || each.copy().foreignChanges().isCommitted(part)))
                 .toList();
     }
 
@@ -292,21 +295,26 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
         }
         Keeper owner = Keeper.of(object);
         return (owner == null || owner.number((Marked) object) == 0)
-                && uncommitted().anyMatch(each -> each.copy().foreignChanges().classes().contains(object.getClass()));
+                && uncommitted()
+                        .anyMatch(each -> each.copy().foreignChanges().classes().contains(object.getClass()));
     }
 
     @Override
     public void ifLost(Runnable task) {
         AtomicBoolean hasRun = new AtomicBoolean();
-        uncommitted().forEach(each -> each.ifCommitIsLost(() -> {
-            if (!hasRun.getAndSet(true)) {
-                task.run();
-            }
-        }));
+        uncommitted()
+                .forEach(each -> each.ifCommitIsLost(() -> {
+                    if (!hasRun.getAndSet(true)) {
+                        task.run();
+                    }
+                }));
     }
 
     private Stream<SharedObject> uncommitted() {
-        return rowsByStore.stream().filter(each -> !each.isCommitted).flatMap(each -> each.objects.stream()).map(Locked::object);
+        return rowsByStore.stream()
+                .filter(each -> !each.isCommitted)
+                .flatMap(each -> each.objects.stream())
+                .map(Locked::object);
     }
 
     @Override

@@ -97,7 +97,8 @@ public final class LocalEdits {
             Set<Object> patched,
             Predicate<Object> reported,
             Supplier<@Nullable StoredGraph> baseReader,
-            Mode mode, ReplacedParts replaced) {
+            Mode mode,
+            ReplacedParts replaced) {
         this.table = table;
         this.types = types;
         this.objects = objects;
@@ -158,7 +159,7 @@ public final class LocalEdits {
     /**
      * Returns whether the load has overwritten an edit, so that no caller can save it any more.
      *
-     * @param isAnyKnown whether an edit was known before the load. 
+     * @param isAnyKnown whether an edit was known before the load.
      */
     public boolean isAnyOverwritten(boolean isAnyKnown) {
         return isAnyKnown ? resetsPart || mayLoseOther : resetsPart;
@@ -213,7 +214,10 @@ public final class LocalEdits {
 
     /** Sets {@link #overwriting}, given the numbers of the parts that keep their edits. */
     void findOverwriting(LiveParts parts, LiveComparison later, LongStream kept) {
-        Object root = parts.constructed().stream().filter(SaveableSerializer::isOwner).findAny().orElseThrow();
+        Object root = parts.constructed().stream()
+                .filter(SaveableSerializer::isOwner)
+                .findAny()
+                .orElseThrow();
         GraphWalk walk = new GraphWalk(table, root).complete();
         Set<Long> removed = new HashSet<>();
         kept.filter(any -> !walk.isIncomplete()).forEach(number -> {

@@ -35,7 +35,8 @@ public final class ReplacedParts {
     void add(Object part, long number, boolean isDetached) {
         if (byPart == null || unchanged == null) {
             byPart = Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
-            unchanged = Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+            unchanged =
+                    Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
         }
         AtomicBoolean flag = Objects.requireNonNull(unchanged.get(number, any -> new AtomicBoolean()));
         byPart.put(part, new Former(TrackedCollection.typeOf(part), number, isDetached, flag));

@@ -194,7 +194,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
-        UndoLog log = TrackedCollection.beginWrite(collection());
+        TrackedCollection.checkWrite(collection());
+        UndoLog log = UndoLog.current();
         if (log != null && logsByKeyElseCopy(log)) {
             ChainUndo.logPresent(this, link, mayMove, log);
         }

@@ -77,7 +77,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
-        TrackedCollection.beginWrite(collection);
+        TrackedCollection.checkWrite(collection);
         modCount++;
         int index = size;
         if (index == array.length) {
@@ -94,7 +94,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void poll() {
-        TrackedCollection.beginWrite(collection);
+        TrackedCollection.checkWrite(collection);
         E moved = removeLast();
         try {
             if (size > 0) {
@@ -108,7 +108,7 @@ final class LoggedHeap<E> extends SpliceSource {
     /** Removes an element. Returns the last element if it has moved to a position before the index; otherwise null. */
     @Nullable
     E removeAt(int index) {
-        TrackedCollection.beginWrite(collection);
+        TrackedCollection.checkWrite(collection);
         try {
             return removeAndSift(index);
         } finally {
@@ -150,7 +150,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void clear() {
-        TrackedCollection.beginWrite(collection);
+        TrackedCollection.checkWrite(collection);
         modCount++;
         saveAll();
         Arrays.fill(array, 0, size, null);
@@ -160,7 +160,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     boolean removeIf(Predicate<? super E> filter) {
-        TrackedCollection.beginWrite(collection);
+        TrackedCollection.checkWrite(collection);
         int expected = ++modCount;
         BitSet removed = new BitSet();
         int end = size;

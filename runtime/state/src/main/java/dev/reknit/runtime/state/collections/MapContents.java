@@ -192,7 +192,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Removes the element that a JDK iterator returned last. */
     void remove(@Nullable Object key, Iterator<?> iterator) {
-        UndoLog log = TrackedCollection.beginWrite(collection());
+        TrackedCollection.checkWrite(collection());
+        UndoLog log = UndoLog.current();
         if (log != null) {
             saveBeforeRemoval(key, log);
         }

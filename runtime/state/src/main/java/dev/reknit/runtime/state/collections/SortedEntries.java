@@ -88,7 +88,8 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         @Override
         public V setValue(V value) {
             contents.noteValue(entry.getKey(), value);
-            UndoLog log = TrackedCollection.beginWrite(contents.collection());
+            TrackedCollection.checkWrite(contents.collection());
+            UndoLog log = UndoLog.current();
             contents.saveBeforeChange(entry.getKey(), log);
             V old = entry.setValue(value);
             contents.reportWrite(entry.getKey(), log);
@@ -140,7 +141,8 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
                 throw new IllegalStateException();
             }
             K key = removed.getKey(); // Read the key before the removal, which may reuse this entry for another key.
-            UndoLog log = TrackedCollection.beginWrite(contents.collection());
+            TrackedCollection.checkWrite(contents.collection());
+            UndoLog log = UndoLog.current();
             contents.saveBeforeChange(key, log);
             entries.remove();
             contents.reportWrite(key, log);

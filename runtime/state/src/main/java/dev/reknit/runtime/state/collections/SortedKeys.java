@@ -109,7 +109,8 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E pollLogged(E next, boolean first) {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(next, log);
         E polled = first ? view.pollFirst() : view.pollLast();
         contents.reportWrite(next, log);

@@ -140,7 +140,8 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         if (next == null) {
             return null;
         }
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(next.getKey(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();
         contents.reportWrite(next.getKey(), log);

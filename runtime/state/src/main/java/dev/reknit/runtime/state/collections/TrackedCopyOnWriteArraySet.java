@@ -158,7 +158,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     }
 
     private TrackedCopyOnWriteArrayList<E> listToWrite() {
-        TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
         return list;
     }
 

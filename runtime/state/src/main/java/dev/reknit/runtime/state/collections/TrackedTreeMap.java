@@ -282,7 +282,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         if (next == null) {
             return null;
         }
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(next.getKey(), log);
         Map.Entry<K, V> polled = first ? super.pollFirstEntry() : super.pollLastEntry();
         contents.reportWrite(next.getKey(), log);

@@ -170,7 +170,8 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(next, log);
         E polled = first ? super.pollFirst() : super.pollLast();
         contents.reportWrite(next, log);

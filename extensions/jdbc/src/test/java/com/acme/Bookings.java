@@ -1,4 +1,4 @@
-package dev.reknit.jdbc;
+package com.acme;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -75,58 +75,57 @@ public interface Bookings {
         private int credit = 100;
         private List<String> notes;
 
-@Override
-public Long id() {
-return id;
-}
+        @Override
+        public Long id() {
+            return id;
+        }
 
-@Override
-public void setId(Long id) {
-this.id = id;
-}
+        @Override
+        public void setId(Long id) {
+            this.id = id;
+        }
 
-@Override
-public int version() {
-return version;
-}
+        @Override
+        public int version() {
+            return version;
+        }
 
-@Override
-public void setVersion(int version) {
-this.version = version;
-}
+        @Override
+        public void setVersion(int version) {
+            this.version = version;
+        }
 
-@Override
-public int credit() {
-return credit;
-}
+        @Override
+        public int credit() {
+            return credit;
+        }
 
-@Override
-public void add(int amount) {
-credit += amount;
-}
+        @Override
+        public void add(int amount) {
+            credit += amount;
+        }
 
-@Override
-public List<String> notes() {
-if (notes == null) {
-notes = new ArrayList<>();
-}
-return notes;
-}
+        @Override
+        public List<String> notes() {
+            if (notes == null) {
+                notes = new ArrayList<>();
+            }
+            return notes;
+        }
 
-@Override
-public boolean hasNotes() {
-return notes != null;
-}
+        @Override
+        public boolean hasNotes() {
+            return notes != null;
+        }
 
-@Override
-public Booking copy() {
-PlainBooking copy = new PlainBooking();
-copy.id = id;
-copy.version = version;
-copy.credit = credit;
-copy.notes = notes == null ? null : new ArrayList<>(notes);
-return copy;
-}
-
+        @Override
+        public Booking copy() {
+            PlainBooking copy = new PlainBooking();
+            copy.id = id;
+            copy.version = version;
+            copy.credit = credit;
+            copy.notes = notes == null ? null : new ArrayList<>(notes);
+            return copy;
+        }
     }
 }
