@@ -129,6 +129,7 @@ class ExactLedgerTest {
                     }
                 }));
         reader.start();
+        Instance.await(() -> outcomes.containsKey(started + "/0/0"));
         return new Server(process, reader);
     }
 
@@ -169,6 +170,7 @@ class ExactLedgerTest {
         public static void main(String[] arguments) throws IOException {
             StoreUser.configure(Environment.system(), arguments[0], "default", "10s");
             Environment.system().configuration().set("reknit.store.default.shared", arguments[1]);
+            Environment.system().configuration().set("reknit.store.default.timeout", "5s");
             HikariDataSource pool = new HikariDataSource();
             pool.setJdbcUrl(arguments[0]);
             TransactionTemplate template =

@@ -7,6 +7,9 @@ import com.acme.Bookings;
 import com.acme.Bookings.Booking;
 import com.acme.Bookings.Kind;
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.Numbered;
+import dev.reknit.jdbc.WovenClasses;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreCode;
 import java.util.Collection;
@@ -237,6 +240,21 @@ class ExactStoreTest extends TwoBookingNodes {
 
         assertRefused(this::save);
         assertThat(here.collections().get(0)).isEqualTo(new Date(7));
+    }
+
+    @Test
+    void rejectedFirstCommit_isNotTakenForAnEdit() {
+        one.set("shared", "exact");
+        Numbered invoice = (Numbered) one.call(() -> Checkpoints.get(WovenClasses.load("Invoice"), "a"));
+        assertThatThrownBy(() -> invoice.atomically(() -> {
+                    invoice.add("rejected");
+                    AtomicUnit.current().setRollbackOnly("the test rejects it");
+                }))
+                .hasMessageContaining("the test rejects it");
+
+        invoice.add("accepted");
+
+        assertThat(one.events.withCode(StoreCode.SHARED_EDIT_DISCARDED)).isEmpty();
     }
 
     @Test

@@ -358,10 +358,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private void readJoining(String name, StoreSettings settings) {
-        boolean isExact = shared.getOrDefault(name, Optional.empty())
-                .filter(SharedStore::isExact)
-                .isPresent();
-        joinsByName.put(name, settings.flag(JOIN, isExact));
+        Optional<SharedStore> open = shared.getOrDefault(name, Optional.empty());
+        joinsByName.put(name, settings.flag(JOIN, open.isPresent() && open.get().isExact()));
     }
 
     private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {

@@ -18,6 +18,7 @@ import dev.reknit.runtime.encoding.read.ReplacedParts;
 import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
@@ -275,8 +276,9 @@ public final class ForeignChanges {
 
     // ---- edits outside of calls
 
+    /** Returns whether the parts can be compared with a committed state. */
     public boolean hasCommitted() {
-        return highestCommitted != 0;
+        return highestCommitted != 0 && state.hasCheckpoint();
     }
 
     /** Returns whether an object has been a part of a committed state, or of the constructed one if none is saved. */
@@ -327,7 +329,9 @@ public final class ForeignChanges {
         if (suspects.isEmpty()) {
             return List.of();
         }
-        List<Object> taken = suspects.stream().filter(this::isCommitted).toList();
+        List<Object> taken = suspects.stream()
+                .filter(each -> isCommitted(each) && !FixedObjects.isFixed(each))
+                .toList();
         suspects.clear();
         return taken;
     }

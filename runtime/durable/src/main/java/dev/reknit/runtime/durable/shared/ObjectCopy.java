@@ -642,6 +642,7 @@ final class ObjectCopy {
     /** Ends the changes of a call, after its commit or rollback. */
     void endCall() {
         try {
+            edits.endCall(hasRolledBack);
             noteIfPart(unsavedResult);
             boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
             if (mayHaveStaleCaches) {

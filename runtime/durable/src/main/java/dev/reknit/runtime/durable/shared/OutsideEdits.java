@@ -106,8 +106,7 @@ final class OutsideEdits {
 
     /** Searches for edits while no call has changed the object. {@code isComplete} includes all untracked parts. */
     void find(boolean isComplete) {
-        // After a failed first call, no stored state could show that a difference is only the rollback.
-        if (!context().isReady() || (copy.image().isDiscarded() && !changes().hasCommitted())) {
+        if (!context().isReady()) {
             return;
         }
         changes().findEdits(isComplete || (isExact && table().compares() && table().comparesLittle()));
@@ -227,7 +226,10 @@ final class OutsideEdits {
         }
     }
 
-    void endCall() {
+    void endCall(boolean hasRolledBack) {
+        if (isExact && hasRolledBack && !changes().hasCommitted()) {
+            acceptInitialization(); // No stored state could show later that a difference is only this rollback.
+        }
         changes().replaced().endCall();
         used = null;
         overwritten = null;

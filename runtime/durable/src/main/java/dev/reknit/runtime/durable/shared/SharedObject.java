@@ -347,7 +347,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         rows = null;
         holder = null;
         reads.forgetSnapshot();
-        copy.edits().endCall();
         copy.endCall();
         lock.unlock();
     }
