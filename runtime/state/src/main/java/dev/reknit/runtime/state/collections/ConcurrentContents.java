@@ -52,7 +52,8 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
     /** Removes an iterator's last key. Within a scope this goes through the map, as the JDK's iterator cannot log. */
     @Override
     void remove(@Nullable Object key, Iterator<?> iterator) {
-        if (TrackedCollection.beginWrite(collection()) == null) {
+        TrackedCollection.checkWrite(collection());
+        if (UndoLog.current() == null) {
             super.remove(key, iterator);
         } else {
             map.remove(Objects.requireNonNull(key));

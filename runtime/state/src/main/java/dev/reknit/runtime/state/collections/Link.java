@@ -39,7 +39,8 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     @Override
     public V setValue(V newValue) {
         V old = value;
-        UndoLog log = TrackedCollection.beginWrite(chain.collection());
+        TrackedCollection.checkWrite(chain.collection());
+        UndoLog log = UndoLog.current();
         if (log != null) {
             chain.saveBeforeChange(this, log);
         }

@@ -117,7 +117,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
-        UndoLog log = TrackedCollection.beginWrite(collection());
+        TrackedCollection.checkWrite(collection());
+        UndoLog log = UndoLog.current();
         noteKey(key, log);
         noteValue(key, value);
         Link<K, V> link = new Link<>(this, key, value);
@@ -176,7 +177,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void clear() {
-        UndoLog log = TrackedCollection.beginWrite(collection());
+        TrackedCollection.checkWrite(collection());
+        UndoLog log = UndoLog.current();
         modCount++;
         if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
             // The undo entry takes over the old table with its links, so nothing is copied.

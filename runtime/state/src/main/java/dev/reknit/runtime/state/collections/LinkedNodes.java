@@ -93,7 +93,8 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     // ---- changes
 
     void set(Node<E> node, E item) {
-        UndoLog log = TrackedCollection.beginWrite(list);
+        TrackedCollection.checkWrite(list);
+        UndoLog log = UndoLog.current();
         if (log != null && Births.logs(list, log)) {
             log.begin(3, 0); // Three references and no numbers.
             log.put(this);
@@ -138,7 +139,8 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     }
 
     void clear() {
-        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : TrackedCollection.beginWrite(list);
+        TrackedCollection.checkWrite(list);
+        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : UndoLog.current();
         replaceRun(sentinel, null, null, sentinel, 0);
         reportChangeAtUnknownIndex();
         list.reportWrite(log);
@@ -146,7 +148,8 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
-        UndoLog log = TrackedCollection.beginWrite(list);
+        TrackedCollection.checkWrite(list);
+        UndoLog log = UndoLog.current();
         if (log != null && Births.logs(list, log)) {
             log.begin(5, 1); // Five references and one number.
             log.put(this);

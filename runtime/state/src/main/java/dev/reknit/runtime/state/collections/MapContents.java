@@ -179,7 +179,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Removes the element for a key from a JDK view, and returns whether it was present. */
     final boolean remove(@Nullable Object key, Collection<?> view, @Nullable Object element) {
-        UndoLog log = TrackedCollection.beginWrite(collection());
+        TrackedCollection.checkWrite(collection());
+        UndoLog log = UndoLog.current();
         if (log != null) {
             saveBeforeRemoval(key, log);
         }
@@ -204,7 +205,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Sets the value of a JDK entry object. */
     final V set(Map.Entry<K, V> entry, V value) {
         noteValue(entry.getKey(), value);
-        UndoLog log = TrackedCollection.beginWrite(collection());
+        TrackedCollection.checkWrite(collection());
+        UndoLog log = UndoLog.current();
         if (log != null) {
             saveBeforeSetValue(entry, log);
         }

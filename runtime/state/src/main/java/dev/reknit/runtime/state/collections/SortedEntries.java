@@ -48,7 +48,8 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             return false;
         }
         K key = (K) ((Map.Entry<?, ?>) entry).getKey();
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         boolean removed = view.remove(entry);
         contents.reportWrite(key, log);

@@ -36,7 +36,8 @@ final class SortedKeyIterator<E> implements Iterator<E> {
     @SuppressWarnings("NullAway") // The element is a key, which may be null if the comparator allows it.
     @Override
     public void remove() {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         if (removable) { // Otherwise the JDK's iterator throws below.
             contents.saveBeforeChange(last, log);
         }

@@ -73,7 +73,8 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         if (ofMap) {
             throw new UnsupportedOperationException();
         }
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         contents.noteKey(element, log);
         saveBeforeChange(element, log);
         return view.add(element) && contents.reportSuccess(element, log);
@@ -92,7 +93,8 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforeChange((E) element, log);
         return view.remove(element) && contents.reportSuccess(element, log);
     }

@@ -37,7 +37,8 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         V old = view.put(key, value);
         contents.reportWrite(key, log);
@@ -47,7 +48,8 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         V present = view.putIfAbsent(key, value);
         contents.reportWrite(key, log);
@@ -57,7 +59,8 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforeChange((K) key, log);
         V removed = view.remove(key);
         contents.reportWrite(key, log);
@@ -66,14 +69,16 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         return trackComputed(key, view.computeIfAbsent(key, function), log);
     }
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforeChange(key, log);
         trackOldValue(key);
         return trackComputed(key, view.computeIfPresent(key, function), log);
@@ -81,7 +86,8 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         trackOldValue(key);
         return trackComputed(key, view.compute(key, function), log);
@@ -90,7 +96,8 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(contents.collection());
+        TrackedCollection.checkWrite(contents.collection());
+        UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         trackOldValue(key);
         return trackComputed(key, view.merge(key, value, function), log);

@@ -66,7 +66,8 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int bitIndex) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && bitIndex >= 0 && Births.logs(this, log)) {
             log.begin(1, 2);
             log.put(this);
@@ -99,7 +100,8 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int fromIndex, int toIndex) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log == null || fromIndex < 0 || toIndex <= fromIndex) {
             return log;
         }
@@ -119,35 +121,40 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void clear() {
-        UndoLog log = saveAll(TrackedCollection.beginWrite(this));
+        TrackedCollection.checkWrite(this);
+        UndoLog log = saveAll(UndoLog.current());
         super.clear();
         reportWrite(log);
     }
 
     @Override
     public void and(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beginWrite(this));
+        TrackedCollection.checkWrite(this);
+        UndoLog log = saveAll(UndoLog.current());
         super.and(set);
         reportWrite(log);
     }
 
     @Override
     public void or(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beginWrite(this));
+        TrackedCollection.checkWrite(this);
+        UndoLog log = saveAll(UndoLog.current());
         super.or(set);
         reportWrite(log);
     }
 
     @Override
     public void xor(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beginWrite(this));
+        TrackedCollection.checkWrite(this);
+        UndoLog log = saveAll(UndoLog.current());
         super.xor(set);
         reportWrite(log);
     }
 
     @Override
     public void andNot(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beginWrite(this));
+        TrackedCollection.checkWrite(this);
+        UndoLog log = saveAll(UndoLog.current());
         super.andNot(set);
         reportWrite(log);
     }

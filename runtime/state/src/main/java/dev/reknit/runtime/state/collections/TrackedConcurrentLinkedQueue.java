@@ -141,7 +141,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                     throw new IllegalStateException();
                 }
                 last = null;
-                UndoLog log = TrackedCollection.beginWrite(TrackedConcurrentLinkedQueue.this);
+                TrackedCollection.checkWrite(TrackedConcurrentLinkedQueue.this);
+                UndoLog log = UndoLog.current();
                 if (log == null) {
                     // change() only records that the deque changes; the iterator already refers to it.
                     nodes.change(unused -> {
@@ -169,7 +170,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     public boolean offer(E e) {
         Objects.requireNonNull(e);
         elements.noteAdded(e);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log == null) {
             nodes.add(e, /* first= */ false, /* change= */ null);
             reportWrite();
@@ -190,7 +192,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             Objects.requireNonNull(each);
         }
         elements.noteAdded(added);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log == null) {
             boolean any = nodes.addAll(added, /* change= */ null);
             reportWrite();
@@ -214,7 +217,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     private @Nullable E removeHead() {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log == null) {
             E polled = nodes.poll(/* change= */ null);
             if (polled != null) {
@@ -228,7 +232,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public boolean remove(@Nullable Object o) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (o == null) {
             return false;
         }
@@ -258,7 +263,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
-        if (TrackedCollection.beginWrite(this) == null) {
+        TrackedCollection.checkWrite(this);
+        if (UndoLog.current() == null) {
             try {
                 return nodes.change(all -> all.removeIf(filter));
             } finally {

@@ -113,7 +113,8 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
 
     private boolean runLogged(BooleanSupplier change) {
         trackAllReturned();
-        UndoLog log = TrackedCollection.beginWrite(list);
+        TrackedCollection.checkWrite(list);
+        UndoLog log = UndoLog.current();
         if (log == null) {
             boolean changed = change.getAsBoolean();
             if (changed) {

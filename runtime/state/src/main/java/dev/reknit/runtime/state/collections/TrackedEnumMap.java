@@ -64,7 +64,8 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
         }
@@ -81,7 +82,8 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
@@ -95,7 +97,8 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
         }

@@ -108,7 +108,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteEntry(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
         }
@@ -120,7 +121,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         int sizeBefore = size();
         entries.notePutAll(from.size());
         super.putAll(PutAllSource.logged(entries, from, log)); // The source takes the steps for each key.
@@ -136,7 +138,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         entries.noteEntry(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
         }
@@ -150,7 +153,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
@@ -164,7 +168,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public boolean remove(@Nullable Object key, @Nullable Object value) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
@@ -177,7 +182,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
         }
@@ -188,7 +194,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public boolean replace(K key, V expected, V value) {
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
         }
@@ -202,7 +209,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V replace(K key, V value) {
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
         }
@@ -221,7 +229,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             return entries.trackReturned(present);
         }
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
         }
@@ -235,7 +244,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         int sizeBefore = size();
         V value = super.computeIfPresent(key, log == null ? remapping : withLogging(remapping, key, log));
         if (value != null || size() != sizeBefore) {
@@ -248,7 +258,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         int sizeBefore = size();
         V value = super.compute(key, log == null ? remapping : withLogging(remapping, key, log));
         resizeIfPending(key, sizeBefore);
@@ -260,7 +271,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log); // The function is not called for such a key, and so cannot log it.
         }
@@ -304,7 +316,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
         entries.trackReturnedEntries();
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
         }

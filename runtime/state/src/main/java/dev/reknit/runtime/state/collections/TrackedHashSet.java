@@ -64,7 +64,8 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     @Override
     public boolean add(E element) {
         entries.noteKey(element);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && !super.contains(element)) {
             entries.saveValue(element, log);
         }
@@ -78,7 +79,8 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public boolean remove(@Nullable Object element) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && super.contains(element)) {
             entries.saveEntry(element, log);
         }
@@ -91,7 +93,8 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
         }

@@ -111,7 +111,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V old = super.put(key, value);
         contents.reportWrite(key, log);
@@ -121,7 +122,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V present = super.putIfAbsent(key, value);
         if (present == null) {
@@ -140,7 +142,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange((K) key, log);
         int before = size();
         V removed = super.remove(key);
@@ -153,7 +156,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
         contents.noteValue(key, newValue);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
         if (replaced) {
@@ -165,7 +169,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V replace(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         V old = super.replace(key, value);
         if (old != null || super.containsKey(key)) {
@@ -177,7 +182,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
         Objects.requireNonNull(function);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         V present = isEmpty() ? null : super.get(key);
         // In a scope, log a present key too, as earlier releases did: the hashes of the undo log must match theirs.
         if (log != null || present == null) {
@@ -194,7 +200,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         int before = size();
         V value = super.computeIfPresent(key, trackingOldValue(function));
@@ -207,7 +214,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V value = super.compute(key, trackingOldValue(function));
         contents.reportWrite(key, log);
@@ -219,7 +227,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V merged = super.merge(
                 key,
@@ -259,7 +268,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeMapUndo.saveAll(this, new TreeMap<>(raw()), log);
         }

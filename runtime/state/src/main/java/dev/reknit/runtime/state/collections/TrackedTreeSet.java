@@ -113,7 +113,8 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public boolean add(E element) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforePut(element, log);
         return super.add(element) && contents.reportSuccess(element, log);
     }
@@ -130,14 +131,16 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         contents.saveBeforeChange((E) element, log);
         return super.remove(element) && contents.reportSuccess(element, log);
     }
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beginWrite(this);
+        TrackedCollection.checkWrite(this);
+        UndoLog log = UndoLog.current();
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
             log.begin(2, 0);
