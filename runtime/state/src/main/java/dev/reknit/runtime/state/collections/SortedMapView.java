@@ -37,6 +37,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         V old = view.put(key, value);
@@ -47,6 +48,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         V present = view.putIfAbsent(key, value);
@@ -57,6 +59,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforeChange((K) key, log);
         V removed = view.remove(key);
@@ -66,6 +69,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         return trackComputed(key, view.computeIfAbsent(key, function), log);
@@ -73,6 +77,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforeChange(key, log);
         trackOldValue(key);
@@ -81,6 +86,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         trackOldValue(key);
@@ -90,6 +96,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         contents.noteValue(key, value);
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         trackOldValue(key);
@@ -140,6 +147,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         if (next == null) {
             return null;
         }
+        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();

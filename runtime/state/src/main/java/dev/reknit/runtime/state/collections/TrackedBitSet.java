@@ -66,6 +66,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int bitIndex) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && bitIndex >= 0 && Births.logs(this, log)) {
             log.begin(1, 2);
@@ -99,6 +100,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int fromIndex, int toIndex) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null || fromIndex < 0 || toIndex <= fromIndex) {
             return log;
@@ -119,6 +121,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void clear() {
+        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.clear();
         reportWrite(log);
@@ -126,6 +129,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void and(BitSet set) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.and(set);
         reportWrite(log);
@@ -133,6 +137,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void or(BitSet set) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.or(set);
         reportWrite(log);
@@ -140,6 +145,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void xor(BitSet set) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.xor(set);
         reportWrite(log);
@@ -147,6 +153,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void andNot(BitSet set) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.andNot(set);
         reportWrite(log);

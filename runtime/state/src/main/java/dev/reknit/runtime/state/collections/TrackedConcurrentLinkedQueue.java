@@ -141,6 +141,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                     throw new IllegalStateException();
                 }
                 last = null;
+                TrackedCollection.checkWrite(TrackedConcurrentLinkedQueue.this);
                 UndoLog log = UndoLog.current();
                 if (log == null) {
                     // change() only records that the deque changes; the iterator already refers to it.
@@ -169,6 +170,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     public boolean offer(E e) {
         Objects.requireNonNull(e);
         elements.noteAdded(e);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             nodes.add(e, /* first= */ false, /* change= */ null);
@@ -190,6 +192,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             Objects.requireNonNull(each);
         }
         elements.noteAdded(added);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean any = nodes.addAll(added, /* change= */ null);
@@ -214,6 +217,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     private @Nullable E removeHead() {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E polled = nodes.poll(/* change= */ null);
@@ -228,6 +232,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public boolean remove(@Nullable Object o) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (o == null) {
             return false;
@@ -258,6 +263,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
+        TrackedCollection.checkWrite(this);
         if (UndoLog.current() == null) {
             try {
                 return nodes.change(all -> all.removeIf(filter));

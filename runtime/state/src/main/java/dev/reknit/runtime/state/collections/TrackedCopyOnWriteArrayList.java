@@ -163,6 +163,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public E set(int index, E element) {
         trackAllElements();
         elements.noteAdded(element);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.set(index, element);
@@ -208,6 +209,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     /** Logs an insertion that is about to be made; returns null outside a scope. */
     private @Nullable Splice logInsertion(int index, @Nullable Object... added) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         return log == null
                 ? null
@@ -226,6 +228,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public E remove(int index) {
         trackAllElements();
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.remove(index);
@@ -283,6 +286,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public int addAllAbsent(Collection<? extends E> c) {
         @Nullable Object[] offered = c.toArray();
         elements.noteAdded(offered);
+        TrackedCollection.checkWrite(this);
         if (UndoLog.current() == null) {
             int added = super.addAllAbsent(new HandedArray<E>(offered));
             if (added > 0) {
@@ -329,6 +333,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
      */
     private boolean removeMatching(Predicate<? super E> filter) {
         trackAllElements();
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean removed = super.removeIf(filter);
@@ -350,6 +355,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
         trackAllElements();
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.replaceAll(each -> given(operator.apply(each)));
@@ -375,6 +381,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
         trackAllElements();
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.sort(c);

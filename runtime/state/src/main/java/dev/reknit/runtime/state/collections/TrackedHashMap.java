@@ -108,6 +108,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteEntry(key, value);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -120,6 +121,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         int sizeBefore = size();
         entries.notePutAll(from.size());
@@ -136,6 +138,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         entries.noteEntry(key, value);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
@@ -150,6 +153,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
@@ -164,6 +168,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public boolean remove(@Nullable Object key, @Nullable Object value) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
@@ -179,6 +184,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void clear() {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
@@ -190,6 +196,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public boolean replace(K key, V expected, V value) {
         entries.noteValue(key, value);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
@@ -206,6 +213,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V replace(K key, V value) {
         entries.noteValue(key, value);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
@@ -225,6 +233,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             return entries.trackReturned(present);
         }
         entries.noteKey(key);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -239,6 +248,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         int sizeBefore = size();
         V value = super.computeIfPresent(key, log == null ? remapping : withLogging(remapping, key, log));
@@ -252,6 +262,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         int sizeBefore = size();
         V value = super.compute(key, log == null ? remapping : withLogging(remapping, key, log));
@@ -264,6 +275,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log); // The function is not called for such a key, and so cannot log it.
@@ -310,6 +322,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
         entries.trackReturnedEntries();
+        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
