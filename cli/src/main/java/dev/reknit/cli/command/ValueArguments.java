@@ -1,5 +1,6 @@
 package dev.reknit.cli.command;
 
+import dev.reknit.cli.exit.CannotException;
 import dev.reknit.workflow.internal.values.Values;
 import java.math.BigDecimal;
 import java.util.Objects;
@@ -40,6 +41,10 @@ final class ValueArguments {
     }
 
     byte[] encode() {
+        if ((asFloat != null && !Float.isFinite(asFloat)) || (asDouble != null && !Double.isFinite(asDouble))) {
+            throw new CannotException(
+                    "The number of --float or --double is out of range. Pass a finite one, or --decimal.");
+        }
         Boolean truth = asBoolean == null ? null : asBoolean == Truth.TRUE;
         return Values.PLAIN.encode(
                 Stream.<@Nullable Object>of(asString, truth, asInt, asLong, asFloat, asDouble, asDecimal)

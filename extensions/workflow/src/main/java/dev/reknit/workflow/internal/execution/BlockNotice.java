@@ -47,11 +47,15 @@ final class BlockNotice {
                         + command("complete" + force, name, key, call.name());
     }
 
-    /** The command line takes a leading {@code -} for an option, and a single {@code @} for a file of arguments. */
-    private static String command(String action, String... arguments) {
+    /**
+     * The command line takes a leading {@code -} for an option, and a single {@code @} for a file of arguments. A log
+     * escapes quotes, which would let a shell execute the rest of a key, so such a key gets a placeholder.
+     */
+    static String command(String action, String... arguments) {
         return "reknit runs PLACE " + action
                 + (Stream.of(arguments).anyMatch(each -> each.startsWith("-")) ? " -- " : " ")
                 + Stream.of(arguments)
+                        .map(each -> each.matches("[^'\"\\\\\\p{Cc}]*") ? each : "KEY")
                         .map(each -> OperatingSystem.shellArgument(each.replaceFirst("^@(?=.)", "@@")))
                         .collect(Collectors.joining(" "));
     }
