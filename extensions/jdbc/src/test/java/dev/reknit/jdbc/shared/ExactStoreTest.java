@@ -258,6 +258,17 @@ class ExactStoreTest extends TwoBookingNodes {
     }
 
     @Test
+    void factoryOfAnotherObject_cannotChangeAPart() {
+        start("exact", Kind.WOVEN);
+        Booking held = here.find(1);
+
+        assertRefused(() -> one.call(() -> Checkpoints.get(BOOKINGS, "other", key -> {
+            held.add(1);
+            throw new AssertionError("the write was accepted");
+        })));
+    }
+
+    @Test
     void unknownMode_isRejected() {
         assertThatThrownBy(() -> get(one.set("shared", "strict"))).hasMessageContainingAll("strict", "exact");
     }

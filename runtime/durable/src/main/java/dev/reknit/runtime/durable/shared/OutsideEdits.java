@@ -73,7 +73,7 @@ final class OutsideEdits {
 
     /** Throws unless this thread has locked or is loading the object, or the part has left it. Needs no lock. */
     void beforeWrite(Object part) {
-        if (context().isLocked() || Activation.isActive() || copy.hasEnded()) {
+        if (context().isLocked() || isInFactory() || copy.hasEnded()) {
             return;
         }
         long changes = copy.changes();
@@ -87,6 +87,10 @@ final class OutsideEdits {
                             + ": its store has shared = exact, and this thread has not locked the object" + REMEDY);
         }
         removed = new Removed(new WeakReference<>(part), changes);
+    }
+
+    private boolean isInFactory() {
+        return Activation.isActive() && !context().isObtainedByKey();
     }
 
     private boolean mayHave(Object part) {
@@ -111,7 +115,7 @@ final class OutsideEdits {
         }
         changes().findEdits(isComplete || (isExact && table().compares() && table().comparesLittle()));
         List<Object> suspects = changes().takeSuspects();
-        if (context().isObtainedByKey() || !Activation.isActive()) { // Otherwise its factory is running.
+        if (!isInFactory()) {
             examine(suspects);
         }
         dismiss(suspects);
