@@ -71,23 +71,13 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public @Nullable SharedStore share(StoreSettings settings) {
-        boolean isExact = settings.text(SHARED, "").equalsIgnoreCase("exact");
-        if (!isExact && !isShared(settings)) {
+        if (!settings.flag(SHARED, false)) {
             return null;
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);
         long lease = millis(settings, LEASE, Durations.LEASE);
         return SharedStoreTransactions.install(
-                JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form)
-                        .exact(isExact));
-    }
-
-    private static boolean isShared(StoreSettings settings) {
-        try {
-            return settings.flag(SHARED, false);
-        } catch (IllegalArgumentException invalid) {
-            throw settings.refused(SHARED, "allowed: on, off, exact");
-        }
+                JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form));
     }
 
     private static String name(StoreSettings settings) {

@@ -60,7 +60,6 @@ public final class JdbcSharedStore implements VersionedStore {
     private volatile boolean closing;
     private volatile boolean closed;
     private volatile boolean closesWithObject;
-    private volatile boolean isExact;
 
     private JdbcSharedStore(Database database, String name, long leaseMillis, FolderStoreSettings settings)
             throws IOException {
@@ -129,16 +128,6 @@ public final class JdbcSharedStore implements VersionedStore {
     public JdbcSharedStore joining(ApplicationTransactions transactions) {
         application = transactions;
         return this;
-    }
-
-    public JdbcSharedStore exact(boolean is) {
-        isExact = is;
-        return this;
-    }
-
-    @Override
-    public boolean isExact() {
-        return isExact;
     }
 
     // ---- objects whose rows are locked per call

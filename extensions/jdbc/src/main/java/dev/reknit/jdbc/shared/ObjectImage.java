@@ -56,9 +56,6 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
 
     private volatile boolean discarded;
 
-    /** The commit that has failed or got no answer, if that is why this image was discarded. */
-    volatile @Nullable Commit unconfirmed;
-
     /** A version with its rows. */
     static final class Committed {
         final RowVersion version;

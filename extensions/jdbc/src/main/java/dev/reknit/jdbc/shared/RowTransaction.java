@@ -371,23 +371,6 @@ final class RowTransaction implements VersionedStore.Transaction {
     }
 
     @Override
-    public boolean hasLost(Image unanswered, Version locked) {
-        ObjectImage.Commit commit = ((ObjectImage) unanswered).unconfirmed;
-        RowVersion now = ((LockedVersion) locked).row.version();
-        if (commit == null || commit.writes().isEmpty()) {
-            return false;
-        }
-        if (commit.from().isBlank()
-                && (now.isBlank() || now.id() != commit.from().id())) {
-            return true; // The row that the commit would have filled does not exist.
-        }
-        return store.call(
-                        () -> "read " + unanswered,
-                        () -> query((connection, again) -> RowWrites.outcome(connection, commit, now)))
-                == Outcome.NOT_COMMITTED;
-    }
-
-    @Override
     public void committed() {
         for (Entry each : entries) {
             if (each.commit != null) {
@@ -514,7 +497,6 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
         for (Entry each : entries) {
             if (each.commit != null) {
-                each.image.unconfirmed = each.commit;
                 each.image.discard();
             }
             each.image.unlocked();

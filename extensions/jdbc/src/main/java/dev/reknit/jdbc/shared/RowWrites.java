@@ -224,7 +224,7 @@ final class RowWrites {
      *
      * @param now the version of the row, which is locked; null if there is no row
      */
-    static Outcome outcome(Connection connection, ObjectImage.Commit commit, @Nullable RowVersion now)
+    private static Outcome outcome(Connection connection, ObjectImage.Commit commit, @Nullable RowVersion now)
             throws SQLException {
         if (commit.to().equals(now) || commit.from().equals(now)) {
             return commit.to().equals(now) ? Outcome.COMMITTED : Outcome.NOT_COMMITTED;

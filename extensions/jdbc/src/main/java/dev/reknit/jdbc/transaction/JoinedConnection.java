@@ -10,10 +10,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +32,7 @@ public final class JoinedConnection implements InvocationHandler {
     private @Nullable AtomicInteger openOfThread;
     private @Nullable JoinedTransaction joined;
     private @Nullable BooleanSupplier isAfterCompletion;
-    private final Set<Runnable> onRollback = new LinkedHashSet<>(0);
+    private @Nullable Runnable onRollback;
     private Mode mode = Mode.AUTO_COMMIT;
     private Progress progress = Progress.BEGUN;
     private Start began = Start.now();
@@ -135,8 +133,9 @@ public final class JoinedConnection implements InvocationHandler {
                 }
                 break;
             case "commit", "rollback":
-                if (method.getName().equals("rollback")) {
-                    List.copyOf(onRollback).forEach(Runnable::run);
+                Runnable task = onRollback;
+                if (task != null && method.getName().equals("rollback")) {
+                    task.run();
                 }
                 if (first == null) {
                     if (!isAfterCompletion()) {
@@ -514,7 +513,7 @@ public final class JoinedConnection implements InvocationHandler {
 
     private void ended() {
         progress = Progress.ENDED;
-        onRollback.clear();
+        onRollback = null;
         began = Start.now();
         while (live() == null && !atEnd.isEmpty()) {
             atEnd.remove(0).run();
@@ -532,7 +531,7 @@ public final class JoinedConnection implements InvocationHandler {
 
     /** Runs a task if the application rolls back the current transaction, or a part of it. */
     void onRollback(Runnable task) {
-        onRollback.add(task);
+        onRollback = task;
     }
 
     /** Runs a task when the unit that has borrowed the underlying connection ends. */

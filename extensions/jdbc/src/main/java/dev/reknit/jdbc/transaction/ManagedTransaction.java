@@ -19,8 +19,6 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +42,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
 
     private volatile Phase phase = Phase.HIDDEN;
-    private final Set<Runnable> onRollback = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Runnable onRollback;
 
     /** The manager's report that the decision has committed, but another resource may not have. */
     private @Nullable HeuristicMixedException mixed;
@@ -79,7 +77,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     }
 
     public void onRollback(Runnable task) {
-        onRollback.add(task);
+        onRollback = task;
     }
 
     /** Returns an enlisted connection whose statements are tracked. */
@@ -228,8 +226,9 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     public void afterCompletion(int status) {
-        if (status == Status.STATUS_ROLLEDBACK) {
-            onRollback.forEach(Runnable::run);
+        Runnable task = onRollback;
+        if (task != null && status == Status.STATUS_ROLLEDBACK) {
+            task.run();
         }
         PendingUnit left = pending;
         if (!isEnding() && left != null && left.isFree()) {

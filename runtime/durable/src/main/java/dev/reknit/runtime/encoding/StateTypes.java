@@ -382,12 +382,6 @@ public final class StateTypes {
         return byName.get(name);
     }
 
-    /** Returns whether a class is allowed so far, or is a subtype of such a class. Admits none. */
-    @Internal
-    public boolean covers(Class<?> type) {
-        return byName.get(type.getName()) == type || isSubtypeOfAllowed(type);
-    }
-
     /** Returns whether a loaded class extends or implements an allowed class. */
     private boolean isSubtypeOfAllowed(Class<?> type) {
         return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));

@@ -73,26 +73,6 @@ public enum StoreCode implements Condition {
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
-    SHARED_CHANGE_OVERWRITTEN(
-            ERROR,
-            "outdated part has replaced a change of another process",
-            "object part",
-            "check the data, and set reknit.store.<name>.shared = exact"),
-    SHARED_EDIT_DISCARDED(
-            ERROR,
-            "part changed without the lock of its object, change discarded",
-            "object part",
-            "get and change the part in one call or transaction, or change a copy"),
-    SHARED_EDIT_NOT_ROLLED_BACK(
-            ERROR,
-            "transaction was rolled back, but an edit outside of calls stays",
-            "object part",
-            "check the data, and set reknit.store.<name>.shared = exact"),
-    SHARED_EDIT_OUTSIDE_CALL(
-            WARN,
-            "part changed outside of calls; such an edit can be lost, be stored in part, or survive a rollback",
-            "object part",
-            "set reknit.store.<name>.shared = exact, and change parts in a call or transaction"),
     SHARED_FIELD_NOT_RESET(
             WARN,
             "transient field keeps its contents after a rollback or a change of another process",

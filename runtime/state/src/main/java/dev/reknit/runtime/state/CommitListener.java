@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -77,12 +76,6 @@ public interface CommitListener {
 
     /** Returns whether a call on the object joins the database transaction of its thread, as an atomic call does. */
     default boolean joinsTransactions() {
-        return false;
-    }
-
-    /** Returns whether a read-only call that may return a mutable part joins the transaction of its thread too. */
-    @Internal
-    default boolean queryJoinsTransaction(Class<?> resultType) {
         return false;
     }
 

@@ -133,7 +133,6 @@ abstract class CopyingScope extends Scope {
     /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
     void copyPartsInParameter(Object parameter) {
         touchUnlocked(parameter);
-        log.touches().copyIfNewEntity(parameter);
         CommitListener owner = listener();
         if (owner != null && owner.restoresArguments() && Wrappers.mayHoldUntracked(parameter)) {
             if (wrappers == null) {
@@ -245,9 +244,6 @@ abstract class CopyingScope extends Scope {
         log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(snapshot);
         log.end(SnapshotUndo.SNAPSHOT);
-        if (log.completion != null) {
-            snapshot.forEach(log.completion::copied);
-        }
     }
 
     // ---- the snapshots of enclosing scopes

@@ -47,13 +47,6 @@ public final class FieldWriters {
 
     // ---- barriers
 
-    /** Called before code that logs nothing writes a field. Throws if the object's owner forbids the write. */
-    public static void assigning(@Nullable Object object) {
-        if (ScopeSlot.hasWriteGuards) {
-            WriteGuard.checkUnlogged(object);
-        }
-    }
-
     /** Returns whether a write that finds no log is outside of calls, and not made while a call's log is paused. */
     public static boolean isPlainWrite() {
         return ScopeSlot.flag() == 0 || UndoLog.isInNoCall();
@@ -67,9 +60,6 @@ public final class FieldWriters {
     /** Called before an object's fields are logged. Returns its new {@code own} bits. */
     public static int saving(Tracked object, long stamp, int own, int plain, int writer, UndoLog log) {
         if (!log.isOfOutermostCall(stamp)) {
-            if (ScopeSlot.hasWriteGuards && object instanceof Marked marked) {
-                WriteGuard.check(marked);
-            }
             return 0;
         }
         if (plain != 0 && isOtherThread(writer)) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,9 +138,6 @@ public abstract class Keeper {
 
     /** Whether this keeper has become a sharer of an object that has no mark, such as an array. */
     private volatile boolean sharesUnmarked;
-
-    /** Throws if this thread must not write a part; null unless {@link WriteGuard} protects the state. */
-    volatile @Nullable Consumer<Object> writeCheck;
 
     /** Creates a keeper that tracks no objects. */
     protected Keeper() {

@@ -457,14 +457,6 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    void undoUnconfirmed(@Nullable Throwable failure) {
-        try {
-            undoAndPublish(Objects.requireNonNull(plan), failure);
-        } finally {
-            undone |= log.failedRollback.ending(this, lock);
-        }
-    }
-
     /** Rolls back, attaches any restore failures to the exception, and publishes the event. */
     private void undoAndPublish(CheckpointPlan plan, @Nullable Throwable failure) {
         if (failure != null) {
@@ -574,9 +566,6 @@ final class LogScope extends CopyingScope {
         try {
             undone |= log.failedRollback.ending(this, lock); // A failed rollback is no commit.
             notifyAndHandOver();
-            if (depth == 0 && log.completion != null) {
-                SharedCommit.end(this, log.completion, undone);
-            }
         } catch (Throwable failure) {
             if (depth == 0) {
                 close(); // No enclosing scope would release the lock.

@@ -18,10 +18,6 @@ public final class OpenFieldLog {
         if (object instanceof Marked marked && !Births.logs(marked, log)) {
             return;
         }
-        if (ScopeSlot.hasWriteGuards && object instanceof Marked marked) {
-            WriteGuard.check(marked);
-        }
-        log.touches().copyIfNewEntity(object);
         reading(object, object, log); // Copies the object itself, if it has a mark.
         log.touches().touchUnlocked(object, /* unwraps= */ false); // An unwoven part has no mark.
     }

@@ -23,9 +23,6 @@ final class Orphans {
     /** The ids of the keepers that have searched their state. Ids wrap around, so this takes at most 4 MiB. */
     private static final BitSet SEARCHED = new BitSet(0);
 
-    /** The ids of the keepers that have had a {@link WriteGuard}. */
-    private static final BitSet GUARDED = new BitSet(0);
-
     /** The names of the classes that were reported in an environment. */
     private record Reported(Set<String> classes) {}
 
@@ -33,17 +30,6 @@ final class Orphans {
 
     static synchronized void setSearched(long keeperId, boolean searched) {
         SEARCHED.set(Math.toIntExact(keeperId), searched);
-        if (!searched) { // The id is reused.
-            GUARDED.clear(Math.toIntExact(keeperId));
-        }
-    }
-
-    static synchronized void setGuarded(long keeperId) {
-        GUARDED.set(Math.toIntExact(keeperId));
-    }
-
-    static synchronized boolean wasGuarded(long keeperId) {
-        return GUARDED.get(Math.toIntExact(keeperId));
     }
 
     static synchronized boolean wasSearched(long keeperId) {
@@ -54,7 +40,8 @@ final class Orphans {
         if (REFILLING.get()) {
             return;
         }
-        Class<?> type = TrackedCollection.typeOf(part);
+        // A tracked collection is reported as the JDK class that it replaces.
+        Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         Environment environment = Environment.current();
         if (environment
                 .part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()))

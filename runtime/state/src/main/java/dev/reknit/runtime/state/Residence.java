@@ -1,9 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
-import dev.reknit.runtime.internal.UnconfirmedCommit;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -87,21 +85,6 @@ public interface Residence {
         }
     }
 
-    /** Has a check run before each write to a keeper's tracked parts. It rejects the write by throwing. */
-    @Internal
-    static void guardWrites(Keeper keeper, Consumer<Object> check) {
-        WriteGuard.install(keeper, check);
-    }
-
-    /** Gives a keeper the {@linkplain #guardWrites check} of one from which it takes parts, if that has any. */
-    @Internal
-    static void guardWritesLike(Keeper keeper, Keeper former) {
-        Consumer<Object> check = former.writeCheck;
-        if (check != null) {
-            WriteGuard.install(keeper, check);
-        }
-    }
-
     /** The step of the default {@link #enter} before it takes the lock. Unused if {@code enter} is overridden. */
     void awaitHandover();
 
@@ -135,33 +118,6 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         @Internal
         default void beforeCommit(UndoLog log, int from) {}
-
-        /** Notes that the call has copied an object which it may go on to change. */
-        @Internal
-        default void copied(Object object) {}
-
-        /** Returns whether an object is known to be a part of one of the call's shared objects. */
-        @Internal
-        default boolean hasPart(Object object) {
-            return false;
-        }
-
-        /** Returns whether the fields of those objects and their parts declare a class, or a supertype of it. */
-        @Internal
-        default boolean mayStore(Class<?> type) {
-            return false;
-        }
-
-        /** Commits a call that is not atomic, while its outermost scope can still roll it back. */
-        @Internal
-        default void commit(UndoLog log) {}
-
-        /** Returns the commit that was not confirmed, or that a rollback has prevented in an exact store; or null. */
-        @Internal
-        @SuppressWarnings("exports") // Only Reknit's modules call this.
-        default @Nullable UnconfirmedCommit unconfirmed(boolean isRolledBack) {
-            return null;
-        }
 
         /**
          * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.

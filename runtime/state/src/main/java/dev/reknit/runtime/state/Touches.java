@@ -87,9 +87,6 @@ final class Touches {
     /** How much the running {@link #walk} has copied, as measured by {@link Touch#size}. */
     private long copyCost;
 
-    /** Null until the outermost call needs it. */
-    private @Nullable SharedCommit sharedCommit;
-
     Touches(UndoLog log) {
         this.log = log;
     }
@@ -109,7 +106,6 @@ final class Touches {
         }
         LogScope scope = innermostScope();
         touchUnlocked(object, /* unwraps= */ depth == Depth.ALL);
-        copyIfNewEntity(object);
         // A library object is saved together with the untracked objects inside it, so they are copied with it.
         boolean withInternals =
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
@@ -181,9 +177,6 @@ final class Touches {
         PartWalk.Visitor copy = (part, layout, certain) -> {
             boolean isNewCopy = !tryReuseSnapshot(scope, part) && touches.add(part, layout, certain);
             if (isNewCopy) {
-                if (log.completion != null) {
-                    log.completion.copied(part);
-                }
                 copyCost += Touch.size(part);
                 if (!certain && (part == object || depth == Depth.OBJECT)) {
                     charge(scope, part);
@@ -242,23 +235,6 @@ final class Touches {
                         .findFirst())
                 .map(each -> each.toStackTraceElement().toString().replace("reknit$scoped$", ""))
                 .orElse("an unknown place");
-    }
-
-    /** Copies an untracked object that the call may add to a shared object, in case the commit fails. */
-    void copyIfNewEntity(@Nullable Object object) {
-        if (log.completion != null && object != null && CopyRules.isCopied(object)) {
-            Role role = PartLayout.of(object).role();
-            if (role == Role.UNWOVEN || role == Role.WOVEN) {
-                sharedCommit().copyIfNewEntity(object, log.completion);
-            }
-        }
-    }
-
-    SharedCommit sharedCommit() {
-        if (sharedCommit == null) {
-            sharedCommit = new SharedCommit();
-        }
-        return sharedCommit;
     }
 
     // ---- touching the parts behind the views and services of libraries
@@ -489,9 +465,6 @@ final class Touches {
     /** Resets the per-scope caches. Called when a scope has ended. */
     void closed() {
         forked &= log.depth() > 0;
-        if (sharedCommit != null && log.depth() == 0) {
-            sharedCommit = null;
-        }
         if (skippedEpoch != 0) {
             clearSkipped();
             skippedEpoch = 0;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.internal.Internal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -123,10 +122,4 @@ public interface SharedStore extends AutoCloseable {
     /** Closes the shared store. The stores of its objects must already be closed. */
     @Override
     void close();
-
-    /** Returns whether a part may be changed only in a call or a transaction that has locked its object. */
-    @Internal
-    default boolean isExact() {
-        return false;
-    }
 }

@@ -236,7 +236,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
             known.ifPresent(each -> addHook());
             shared.put(name, known);
-            readJoining(name, settings);
         }
         return known.orElse(null);
     }
@@ -359,7 +358,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
-        readJoining(name, settings);
+        joinsByName.put(name, settings.flag(JOIN, false));
         return settings;
     }
 
@@ -376,11 +375,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             throw new IllegalStateException("Store " + name + " was closed with the application context that configured"
                     + " it. End this thread's work before the context closes, or set reknit.store." + name + ".folder");
         }
-    }
-
-    private void readJoining(String name, StoreSettings settings) {
-        Optional<SharedStore> open = shared.getOrDefault(name, Optional.empty());
-        joinsByName.put(name, settings.flag(JOIN, open.isPresent() && open.get().isExact()));
     }
 
     private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {

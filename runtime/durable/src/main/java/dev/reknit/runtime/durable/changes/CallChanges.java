@@ -9,6 +9,7 @@ import dev.reknit.runtime.state.Several;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,11 +123,28 @@ public final class CallChanges implements ChangedObjects {
         foundChange = false;
         try {
             log.changedSince(from, this);
+            // After a reload, a part that an unsaved edit has added looks foreign until that edit is saved.
+            if (pending.uncommittedWrites != null && (foundChange || (metForeign && pending.hasUnlogged()))) {
+                separateEarlierEdits(log, from);
+            }
         } catch (Throwable exhausted) {
             changedAnything();
         }
         setSource(Source.ORDINARY); // An atomic unit reports its entries one by one.
         return foundChange;
+    }
+
+    /** Separates the writes of a call from the earlier edits that it has found in its unwoven arguments. */
+    private void separateEarlierEdits(UndoLog log, int from) {
+        List<Object> written = WrittenObjects.since(log, from);
+        pending.noteWrites(written);
+        ChangedParts byCall = ChangedParts.nothing();
+        byCall.add(written);
+        for (Object each : WrittenObjects.orCopiedSince(log, from)) {
+            if (pending.changed().isKnown() && pending.changed().has(each) && !byCall.has(each)) {
+                pending.noteEdit(each);
+            }
+        }
     }
 
     /** Sets the source only if it differs, because storing a reference costs a fence with most garbage collectors. */

@@ -14,23 +14,17 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.GraphPatch;
 import dev.reknit.runtime.encoding.read.LiveParts;
 import dev.reknit.runtime.encoding.read.LocalEdits;
-import dev.reknit.runtime.encoding.read.ReplacedParts;
 import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,11 +54,8 @@ public final class ForeignChanges {
     /** Unlike the pending changes, these stay known if a commit fails, or the whole state has to be saved. */
     private final ChangedParts edits = ChangedParts.nothing();
 
-    /** Those of the {@link #edits} that {@link #takeSuspects} has not returned yet. */
-    private final Set<Object> suspects = Collections.newSetFromMap(new IdentityHashMap<>(0));
-
-    /** Passes from each state of the object to the next. */
-    private ReplacedParts replaced = new ReplacedParts();
+    /** The objects that each call has written since the last commit. If that fails, they may not be rolled back. */
+    private final List<List<Object>> callWrites = new ArrayList<>(0);
 
     /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
@@ -98,10 +89,8 @@ public final class ForeignChanges {
         this.state = state;
         this.pending = state.pending();
         this.verifications = verifications;
-        pending.edits = part -> {
-            edits.changed(part);
-            suspects.add(part);
-        };
+        pending.uncommittedEdits = edits;
+        pending.uncommittedWrites = callWrites;
         this.patch = new GraphPatch(
                 state.table(), object.types(), Objects.requireNonNull(object.object()), object.lock(), independent);
     }
@@ -177,7 +166,6 @@ public final class ForeignChanges {
 
     /** Notes a part that a record has changed, so that the change is not mistaken for an unsaved one. */
     private void patched(Object part) {
-        replaced.changedElsewhere(state.table().number(part));
         noteWritten(part);
         state.watchList().refreshIfArgument(part);
     }
@@ -212,7 +200,7 @@ public final class ForeignChanges {
     /** Notes that the database has all records and files that were written so far. */
     public void committed() {
         edits.clear();
-        suspects.clear();
+        callWrites.clear();
         highestCommitted = highestWritten;
         committedPosition = Math.max(committedPosition, state.object().log().last());
     }
@@ -228,9 +216,9 @@ public final class ForeignChanges {
     /**
      * Returns the parts that other processes know by the same numbers. No record may be applied afterwards.
      *
-     * @param mode what happens to edited parts
+     * @param isIntact false if a failed call or commit may have left changes in the state
      */
-    public LiveParts takeParts(Set<Object> constructed, ReturnedCollections returned, LocalEdits.Mode mode) {
+    public LiveParts takeParts(Set<Object> constructed, ReturnedCollections returned, boolean isIntact) {
         verifications.advance(/* fileBytes= */ Long.MAX_VALUE); // Brings the fingerprints up to date.
         ObjectTable table = state.table();
         Map<Long, Object> objects = patch.takeObjects(highestCommitted);
@@ -241,15 +229,18 @@ public final class ForeignChanges {
                 table.reloaded().removeDecoded(number);
             }
         });
+        boolean hasBase = isIntact || state.object().log().last() <= committedPosition;
         LocalEdits local = new LocalEdits(
                 table,
                 state.object().types(),
                 objects,
                 patch.unfinished(),
-                mode == LocalEdits.Mode.EXACT ? part -> edits.isKnown() && edits.has(part) : this::isReported,
-                () -> readStored(mode == LocalEdits.Mode.KEEP ? Long.MAX_VALUE : committedPosition),
-                mode,
-                replaced);
+                this::isReported,
+                () -> hasBase ? readStored() : null,
+                isIntact);
+        if (!isIntact) {
+            local.resetWithHolders(uncommittedWrites());
+        }
         return new LiveParts(table, objects, constructed, returned::replaced, local);
     }
 
@@ -262,111 +253,28 @@ public final class ForeignChanges {
     /** Returns whether a part may have been changed outside of calls since the last commit. */
     public boolean hasUncommittedEdits() {
         pending.drainOutsideWrites();
+        if (state.object().isReady()) {
+            findEdits();
+        }
         return !edits.isEmpty();
     }
 
-    public ReplacedParts replaced() {
-        return replaced;
-    }
-
-    /** Takes over what the state before a reload has known of replaced parts. */
-    public void succeed(ForeignChanges earlier) {
-        replaced = earlier.replaced;
-    }
-
-    // ---- edits outside of calls
-
-    /** Returns whether the parts can be compared with a committed state. */
-    public boolean hasCommitted() {
-        return highestCommitted != 0 && state.hasCheckpoint();
-    }
-
-    /** Returns whether an object has been a part of a committed state, or of the constructed one if none is saved. */
-    public boolean isCommitted(Object part) {
-        long number = state.table().number(part);
-        return number != 0 && (number <= highestCommitted || !state.hasCheckpoint());
-    }
-
-    /**
-     * Compares the untracked parts that callers hold, before a call mixes its own writes with their edits.
-     *
-     * @param isComplete whether to compare all other untracked parts too
-     */
-    public void findEdits(boolean isComplete) {
-        boolean unused = inspect(() -> {
-            verifications.advance(/* fileBytes= */ Long.MAX_VALUE);
-            state.watchList().compareArguments(/* byCall= */ false, pending.foundOutside);
-            if (isComplete) {
-                state.table().compareBeforeCall(pending.foundOutside);
+    /** Finds the edits of the untracked parts that callers hold, before a call mixes its own writes with them. */
+    public void findEdits() {
+        WatchList watched = state.watchList();
+        if (watched.hasHandedOut()) {
+            UndoLog paused = UndoLog.pause();
+            try {
+                boolean unused = watched.suspend(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
+            } finally {
+                UndoLog.resume(paused);
             }
-            return state.watchList().hasHandedOut()
-                    && state.compareHandedOut(/* byCall= */ false, pending.foundOutside);
-        });
-    }
-
-    /** Has each part compared before a record overwrites it. */
-    public void protectEdits() {
-        patch.declineIf(this::findEdit);
-    }
-
-    /**
-     * As {@link #findEdits}, for one part. Returns whether it seems edited. Skips woven objects and arrays, whose
-     * fingerprints may lack the logged writes of calls.
-     */
-    public boolean findEdit(Object part) {
-        boolean differs = !(part instanceof Marked || part.getClass().isArray())
-                && isCommitted(part)
-                && inspect(() -> state.table().isChanged(part, /* otherwise= */ false));
-        if (differs) {
-            pending.found(part);
         }
-        return differs;
     }
 
-    /** Returns the committed parts that have seemed edited since the last call of this method. */
-    public List<Object> takeSuspects() {
-        pending.drainOutsideWrites();
-        if (suspects.isEmpty()) {
-            return List.of();
-        }
-        List<Object> taken = suspects.stream()
-                .filter(each -> isCommitted(each) && !FixedObjects.isFixed(each))
-                .toList();
-        suspects.clear();
-        return taken;
-    }
-
-    /**
-     * Returns those suspects that are in the state, and differ from what is committed. Takes time in proportion to the
-     * state, unless there are none.
-     */
-    public List<Object> confirmEdits(List<Object> candidates) {
-        if (candidates.isEmpty()) {
-            return candidates;
-        }
-        List<Object> parts = new ArrayList<>();
-        boolean unused = inspect(() -> {
-            parts.addAll(state.having(candidates));
-            StoredGraph base = parts.isEmpty() || !state.hasCheckpoint() ? null : readStored(committedPosition);
-            return base != null
-                    && parts.removeIf(LocalEdits.equalIn(base, state.object().types(), state.table()));
-        });
-        return parts;
-    }
-
-    /** Forgets the suspects, which have turned out to be harmless, and has their next writes reported again. */
-    public void dismiss(List<Object> harmless) {
-        harmless.forEach(state.table()::watch);
-        edits.clear();
-    }
-
-    private boolean inspect(BooleanSupplier reading) {
-        UndoLog paused = UndoLog.pause();
-        try {
-            return state.watchList().suspend(reading);
-        } finally {
-            UndoLog.resume(paused);
-        }
+    /** Returns the objects that calls have written since the last commit. */
+    public List<Object> uncommittedWrites() {
+        return callWrites.stream().flatMap(List::stream).toList();
     }
 
     private boolean isReported(Object part) {
@@ -375,8 +283,8 @@ public final class ForeignChanges {
                 || (pending.changed().isKnown() && pending.changed().has(part));
     }
 
-    /** Reads the stored state up to a position; null if its files are no longer available. */
-    private @Nullable StoredGraph readStored(long until) {
+    /** Reads the stored state that this process has reached; null if its files are no longer available. */
+    private @Nullable StoredGraph readStored() {
         ObjectContext object = state.object();
         StoredGraph[] graph = {new StoredGraph()};
         EncodedRecords.Taker add = (type, bytes) -> graph[0].record(type, bytes);
@@ -387,17 +295,9 @@ public final class ForeignChanges {
             LoggedCheckpoints log =
                     new LoggedCheckpoints(source.logged(), base, () -> graph[0] = new StoredGraph(), add);
             // The records of a declined catch-up may be missing, but the parts that they have changed are known.
+            source.read(base.position(), log);
             long required = Math.min(committedPosition, pending.baseline().position());
-            try {
-                source.read(base.position(), (at, type, data) -> {
-                    if (at <= until) {
-                        log.read(at, type, data);
-                    }
-                });
-            } catch (StoreException unreadableTail) {
-                // The records of a failed commit are gone. The position shows whether any other is missing.
-            }
-            return log.gap() == 0 && log.position() >= required && log.position() <= until ? graph[0] : null;
+            return log.gap() == 0 && log.position() >= required ? graph[0] : null;
         } catch (StoreException | StateReadException unavailable) {
             return null;
         }
@@ -443,9 +343,6 @@ public final class ForeignChanges {
     /** Notes that a record or file has a part, whichever process wrote it. */
     private void noteWritten(Object part) {
         highestWritten = Math.max(highestWritten, state.table().number(part));
-        if (state.table().number(part) > highestCommitted) {
-            replaced.added(part);
-        }
         if (observer != null) {
             observer.accept(part);
         }

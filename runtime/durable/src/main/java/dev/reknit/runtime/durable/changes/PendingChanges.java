@@ -99,9 +99,13 @@ public final class PendingChanges {
     /** The changes that are only in the checkpoint file that is being written. */
     private ChangedParts onlyInFile = ChangedParts.nothing();
 
-    /** In a shared store, receives the parts that may have been changed outside of calls. */
+    /** In a shared store, the parts that were changed outside of calls since the last commit to the database. */
     @Nullable
-    Consumer<Object> edits;
+    ChangedParts uncommittedEdits;
+
+    /** In a shared store, the objects that each call has written since then. */
+    @Nullable
+    List<List<Object>> uncommittedWrites;
 
     private volatile Unlogged unlogged = Unlogged.NONE;
     private volatile LastFile lastFile = LastFile.CURRENT;
@@ -154,9 +158,16 @@ public final class PendingChanges {
         markUnlogged();
     }
 
-    private void noteEdit(Object part) {
-        if (edits != null) {
-            edits.accept(part);
+    /** In a shared store, notes the objects that a call or transaction has written, before it commits. */
+    public void noteWrites(List<Object> written) {
+        if (uncommittedWrites != null) {
+            uncommittedWrites.add(written);
+        }
+    }
+
+    void noteEdit(Object part) {
+        if (uncommittedEdits != null) {
+            uncommittedEdits.changed(part);
         }
     }
 

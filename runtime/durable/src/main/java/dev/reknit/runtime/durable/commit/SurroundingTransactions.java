@@ -4,7 +4,6 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CheckpointGate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a call that is not {@code @Atomic}, but runs inside a database transaction. With {@code joinTransactions},
@@ -40,17 +39,6 @@ public final class SurroundingTransactions implements Runnable {
     @Override
     public void run() {
         report(StoreCode.CHANGE_SURVIVED_ROLLBACK, object);
-    }
-
-    /** The event is logged once for each store, so a transaction need not keep a task for each object. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof SurroundingTransactions that && dataSources == that.dataSources;
-    }
-
-    @Override
-    public int hashCode() {
-        return dataSources.hashCode();
     }
 
     private void report(StoreCode code, Object culprit) {

@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.types.FixedObjects;
@@ -98,11 +99,23 @@ public final class UnitChanges implements ChangedObjects {
         found.addAudited();
         found.addRemoved();
         found.addConstructed();
+        found.noteSharedWrites(log);
         found.enlistStores();
         if (Verification.isOn()) {
             found.verifyUnchanged();
         }
         found.describeToUnit();
+    }
+
+    /** If the outcome of the commit stays unknown, a reload must reset these writes, and not take them for edits. */
+    private void noteSharedWrites(UndoLog log) {
+        List<Object> written = null;
+        for (CallJournal each : locked) {
+            if (each.object().store().isOfOneObject() && (toCommit.contains(each) || mayHaveChangedNewPart(each))) {
+                written = written != null ? written : WrittenObjects.since(log, 0);
+                each.forCommit().pending().noteWrites(written);
+            }
+        }
     }
 
     private void enlistStores() {

@@ -58,9 +58,6 @@ public interface MovableObject extends Residence {
     @Nullable
     Object read(Getter getter) throws Throwable;
 
-    /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
-    boolean locksForQuery(Class<?> resultType);
-
     /** Returns whether this thread is within a call on the object, or within one of its getters. */
     boolean isUsedByThisThread();
 

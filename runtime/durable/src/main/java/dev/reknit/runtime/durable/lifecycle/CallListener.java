@@ -7,7 +7,6 @@ import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CommitTarget;
 import dev.reknit.runtime.durable.commit.SurroundingTransactions;
 import dev.reknit.runtime.durable.context.KeyConstructors;
-import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.event.Site;
@@ -198,17 +197,10 @@ final class CallListener implements JournalOwner, CommitTarget {
         return joinsTransactions;
     }
 
-    @Override
-    public boolean queryJoinsTransaction(Class<?> resultType) {
-        MovableObject movable = MovableObject.of(context.lock());
-        return movable != null && movable.locksForQuery(resultType);
-    }
-
     /** Joins the thread's database transaction, except in a factory: no rollback undoes a construction. */
     @Override
     public void joinTransaction(CheckpointGate method) {
-        // A shared object is not ready while another thread reloads it.
-        if ((context.isReady() || context.reloads()) && !Activation.isActive()) {
+        if (context.isReady() && !Activation.isActive()) {
             transactions().join(method);
         }
     }

@@ -282,7 +282,7 @@ final class ConstructedState {
     }
 
     /** Returns whether a class has {@code @AfterRecovery} methods, which may rebuild its caches. */
-    static boolean hasAfterRecovery(Class<?> type) {
+    private static boolean hasAfterRecovery(Class<?> type) {
         return Settling.of(type).hasCallbacks();
     }
 

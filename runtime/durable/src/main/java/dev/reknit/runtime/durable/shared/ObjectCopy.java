@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -24,7 +25,6 @@ import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import java.util.Objects;
@@ -59,11 +59,9 @@ final class ObjectCopy {
     private final SharedHome home;
     private final Object self;
     /** The {@link SharedObject}, which is attached to each successive {@link DurableObject}. */
-    private final SharedObject extension;
+    private final ObjectExtension extension;
     /** What the constructor has left in the object, which a reload restores before it recovers the state. */
     private final ConstructedState constructed;
-
-    private final OutsideEdits edits;
 
     private volatile DurableObject durable;
 
@@ -87,11 +85,8 @@ final class ObjectCopy {
     /** The state that the running reload reads; null unless it keeps parts. */
     private @Nullable GraphDecoding reloaded;
 
-    /** The objects that a call has written whose commit has failed, until the reload. */
-    private List<Object> failedWrites = List.of();
-
-    /** The number of reloads that have kept an edit since the last commit. */
-    private int reloadsWithEdits;
+    /** Null until a failed call has caused a reload that replaces an edited part. */
+    private @Nullable DetachedParts detachedParts;
 
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
@@ -158,7 +153,7 @@ final class ObjectCopy {
      */
     private boolean reloadedWithoutNewFile;
 
-    ObjectCopy(SharedHome home, DurableObject durable, Image image, SharedObject extension) {
+    ObjectCopy(SharedHome home, DurableObject durable, Image image, ObjectExtension extension) {
         this.home = home;
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
@@ -169,16 +164,7 @@ final class ObjectCopy {
         this.wasSaved = isSaved(durable);
         this.isPristine = !wasSaved;
         this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
-        this.edits = new OutsideEdits(
-                home, this, self, home.isExact() && !durable.type().isOfRuntime());
-        attach(durable);
-    }
-
-    private void attach(DurableObject next) {
-        next.context().extend(extension);
-        if (edits.isExact) {
-            Residence.guardWrites(next.unsaved().table().keeper(), edits::beforeWrite);
-        }
+        durable.context().extend(extension);
     }
 
     // ---- the two counters
@@ -239,7 +225,6 @@ final class ObjectCopy {
     }
 
     private void catchUpOrReload(Version version) {
-        edits.find(/* isComplete= */ false);
         boolean isIntact = !image.isDiscarded();
         if (tryCatchUp(version)) {
             reloadedWithoutNewFile = false;
@@ -248,10 +233,6 @@ final class ObjectCopy {
         reloadedWithoutNewFile = true; // Stays set if the reload fails.
         reload(version.open(), isIntact);
         reloadedWithoutNewFile = !noteNewestFile();
-        // An edit prevents catching up. One that no call follows, as that of a lazy getter, is therefore committed.
-        if (!edits.isExact && foreignChanges().hasUncommittedEdits() && ++reloadsWithEdits == 2) {
-            extension.commitLater(() -> {});
-        }
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
@@ -320,7 +301,7 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    ForeignChanges foreignChanges() {
+    private ForeignChanges foreignChanges() {
         return foreignChanges(durable.unsaved());
     }
 
@@ -350,7 +331,11 @@ final class ObjectCopy {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
         boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
-        losesChanges = (closeFormer(former, next) || losesChanges) && !edits.isExact;
+        if (!isIntact && detachedParts != null) {
+            detachedParts.failed(
+                    foreignChanges().uncommittedWrites(), former.unsaved().table());
+        }
+        losesChanges |= closeFormer(former, next);
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
             List<String> formerNames = store.contents()
@@ -366,7 +351,9 @@ final class ObjectCopy {
 
             // Keep the live parts, unless the new image does not continue the history of the old one.
             if (next.follows(image)) {
-                replacedState = new Former(foreignChanges(), takeParts(isIntact));
+                replacedState = new Former(
+                        foreignChanges(),
+                        foreignChanges().takeParts(constructed.keptParts(), returnedCollections, isIntact));
             }
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
@@ -374,10 +361,9 @@ final class ObjectCopy {
             if (reloaded != null && foreignChanges().resumeEdits(reloaded)) {
                 losesChanges = false;
             }
-            LocalEdits found = replacedState == null ? null : replacedState.parts.edits();
-            edits.reloaded(found);
-            failedWrites = List.of();
-            if (found != null && found.isAnyOverwritten(losesChanges)) {
+            LocalEdits edits = replacedState == null ? null : replacedState.parts.edits();
+            noteDetached(edits == null || isIntact ? List.of() : edits.detached());
+            if (edits != null && edits.isAnyOverwritten(losesChanges)) {
                 ObjectContext closed = former.context(); // Each loss is reported, not only the first of the store.
                 closed.store().report(StoreCode.CHANGE_AFTER_CLOSE, closed, closed.whyNotReady());
                 losesChanges = false;
@@ -398,20 +384,13 @@ final class ObjectCopy {
         }
     }
 
-    private LiveParts takeParts(boolean isIntact) {
-        LocalEdits.Mode unlessExact = isIntact ? LocalEdits.Mode.KEEP : LocalEdits.Mode.DETACH;
-        LiveParts parts = foreignChanges()
-                .takeParts(
-                        constructed.keptParts(),
-                        returnedCollections,
-                        edits.isExact ? LocalEdits.Mode.EXACT : unlessExact);
-        if (edits.isExact) {
-            // The parts have no owner during the reload. As orphans, they still reject the writes of other threads.
-            ClosedParts.mark(self, parts.table().keeper());
-        } else if (!failedWrites.isEmpty()) {
-            Objects.requireNonNull(parts.edits()).resetWithHolders(failedWrites);
+    private void noteDetached(List<Object> replaced) {
+        if (detachedParts == null && !replaced.isEmpty()) {
+            detachedParts = new DetachedParts();
         }
-        return parts;
+        if (detachedParts != null) {
+            detachedParts.reloaded(replaced, durable.unsaved().table());
+        }
     }
 
     /** Closes the {@code DurableObject} that a reload replaces, and returns whether it has unsaved changes. */
@@ -463,8 +442,7 @@ final class ObjectCopy {
     }
 
     private void replaceDurable(DurableObject former, DurableObject successor, DurableStore store) {
-        attach(successor);
-        foreignChanges(successor.unsaved()).succeed(foreignChanges());
+        successor.context().extend(extension);
         successor.origin().succeed(former.origin());
         store.claims().claim(successor);
         durable = successor;
@@ -502,10 +480,7 @@ final class ObjectCopy {
 
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
-        ForeignChanges created = foreignChanges(); // Created now, to see the first record of a new object.
-        if (edits.isExact) {
-            created.protectEdits();
-        }
+        ForeignChanges unused = foreignChanges(); // Created now, to see the first record of a new object.
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
@@ -532,18 +507,16 @@ final class ObjectCopy {
 
     // ---- commits and checkpoints
 
-    /** Notes that a call which has written some objects has not committed, and has the next use reload the object. */
-    void notCommitted(List<Object> written) {
-        image.discard();
-        failedWrites = written;
-        reloadsWithEdits = 0;
+    /** As {@link DetachedParts#check}. */
+    void checkDetached(List<Object> written) {
+        if (detachedParts != null) {
+            detachedParts.check(written, durable);
+        }
     }
 
     /** Notes that the database has committed all writes of this process. */
     void committed() {
         foreignChanges().committed();
-        edits.committed();
-        reloadsWithEdits = 0;
     }
 
     /** Returns a hash of the field types of the state's classes. */
@@ -642,7 +615,6 @@ final class ObjectCopy {
     /** Ends the changes of a call, after its commit or rollback. */
     void endCall() {
         try {
-            edits.endCall(hasRolledBack);
             noteIfPart(unsavedResult);
             boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
             if (mayHaveStaleCaches) {
@@ -759,10 +731,6 @@ final class ObjectCopy {
 
     DurableObject durable() {
         return durable;
-    }
-
-    OutsideEdits edits() {
-        return edits;
     }
 
     Image image() {

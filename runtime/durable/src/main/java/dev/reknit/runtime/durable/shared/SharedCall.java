@@ -4,25 +4,19 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
-import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
-import dev.reknit.runtime.internal.UnconfirmedCommit;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +35,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>An atomic call may lock several rows with one statement first, which {@code reserved} notes.
  *   <li>{@code add} registers each object, once it is locked and up to date.
  *   <li>In an atomic call, the participants of the changed objects call {@code send}, and later {@code committed}.
- *   <li>Any other call is sent by {@link #commit}, as its outermost scope ends.
- *   <li>{@link #complete} commits what is left, unless the call was rolled back. In any case it unlocks the objects.
+ *   <li>When the outermost call has ended, {@link #complete} commits what no participant has sent, unless the call was
+ *       rolled back. In any case it then unlocks the objects.
  * </ol>
  *
  * <p>Rows that were sent but not committed have failed, or have an unknown outcome, so their images are discarded.
  * {@code transaction.outer()} is the application's own database transaction, if that has locked the rows; this class
  * never commits it.
  */
-final class SharedCall implements Residence.Completion, UnconfirmedCommit {
+final class SharedCall implements Residence.Completion {
     /** The number of instances open on this thread. Running a factory, or saving a referenced object, nests one. */
     private static final ThreadLocal<int[]> OPEN_COUNT = ThreadLocal.withInitial(() -> new int[1]);
 
@@ -59,17 +53,6 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
     private final List<Rows> rowsByStore = new ArrayList<>(1);
     /** Whether any locked object has ever been updated from the database. Only then can a part be out of date. */
     private boolean hasUpdatedObject;
-
-    /** False for the runtime's own work, such as a checkpoint. */
-    private boolean isOfApplication;
-
-    /** The objects that the outermost call has written; null until its commit begins, or fails if it is not atomic. */
-    private @Nullable List<Object> written;
-
-    private boolean isUnanswered;
-
-    /** Caches {@link #mayStore} until a further object is locked. */
-    private final Map<Class<?>, Boolean> storable = new HashMap<>(0);
 
     /**
      * An object and its condition when the call locked it: the number of writes to its image, and whether it had
@@ -90,7 +73,6 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
             return running;
         }
         SharedCall begun = new SharedCall(AtomicUnit.current());
-        begun.isOfApplication = true;
         Residence.Completion.set(begun);
         return begun;
     }
@@ -104,10 +86,6 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
     /** Returns whether this thread holds neither a connection nor a row lock that another call could be waiting for. */
     boolean holdsNothing() {
         return rowsByStore.isEmpty() && OPEN_COUNT.get()[0] == 1 && (unit == null || unit.outer() == null);
-    }
-
-    boolean isOfApplication() {
-        return isOfApplication;
     }
 
     private @Nullable Rows find(VersionedStore store) {
@@ -142,26 +120,18 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
      */
     @Override
     public void beforeCommit(UndoLog log, int from) {
-        if (!hasUpdatedObject && unit == null) {
+        if (!hasUpdatedObject) {
             return;
         }
-        List<Object> parts = WrittenObjects.since(log, from);
-        if (unit != null) {
-            written = parts; // A transaction is rolled back before this class learns of the failure.
-        }
-        if (hasUpdatedObject) {
-            rejectOutdated(parts, log, from);
-        }
-    }
-
-    private void rejectOutdated(List<Object> parts, UndoLog log, int from) {
-        boolean rejectsReplaced = parts.stream().anyMatch(this::wasReplaced) && mayHoldSuccessor(log, from);
-        for (Object part : parts) {
+        List<Object> written = WrittenObjects.since(log, from);
+        boolean rejectsReplaced = written.stream().anyMatch(this::wasReplaced) && mayHoldSuccessor(log, from);
+        for (Object part : written) {
             boolean isOutdated = Keeper.isOrphan(part) || (rejectsReplaced && wasReplaced(part));
             if (isOutdated && !isInLockedObject(part)) {
                 throw outdatedPart(part);
             }
         }
+        objects().forEach(each -> each.copy().checkDetached(written));
     }
 
     private boolean isInLockedObject(Object part) {
@@ -169,7 +139,7 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
     }
 
     private static RefusedCallException outdatedPart(Object part) {
-        Class<?> type = TrackedCollection.typeOf(part);
+        Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         return new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
                 + " that is no longer a part of its object, because another process has removed or replaced it."
                 + " Get the part again and repeat the call, or get it inside the method that changes it");
@@ -208,113 +178,6 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
 
     private Stream<SharedObject> objects() {
         return rowsByStore.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
-    }
-
-    @Override
-    public void copied(Object object) {
-        SharedObject owner = ownerOf(object);
-        if (owner != null) {
-            owner.copy().edits().copied(object);
-        }
-    }
-
-    @Override
-    public boolean hasPart(Object object) {
-        return ownerOf(object) != null;
-    }
-
-    private @Nullable SharedObject ownerOf(Object part) {
-        for (int i = 0; i < rowsByStore.size(); i++) { // Indexed loops, since barriers call this method.
-            List<Locked> locked = rowsByStore.get(i).objects;
-            for (int k = locked.size() - 1; k >= 0; k--) {
-                if (tableOfParts(locked.get(k).object).isKnown(part)) {
-                    return locked.get(k).object;
-                }
-            }
-        }
-        return null;
-    }
-
-    @Override
-    public boolean mayStore(Class<?> type) {
-        Boolean known = storable.get(type);
-        if (known == null) {
-            known = objects()
-                    .anyMatch(each -> each.copy().durable().context().types().covers(type));
-            storable.put(type, known);
-        }
-        return known;
-    }
-
-    // ---- the commit
-
-    @Override
-    public void commit(UndoLog log) {
-        if (unit != null) {
-            return;
-        }
-        try {
-            UndoLog.apart(() -> rowsByStore.forEach(Rows::commitRest));
-        } catch (Throwable failure) {
-            // An error may have interrupted the commit at any point.
-            isUnanswered = failure instanceof CommitUnknownException || failure instanceof Error;
-            rowsByStore.forEach(each -> each.isSent = true);
-            written = WrittenObjects.since(log, 0);
-            throw failure;
-        }
-    }
-
-    @Override
-    public @Nullable UnconfirmedCommit unconfirmed(boolean isRolledBack) {
-        for (Rows each : rowsByStore) {
-            if (!each.isCommitted && (each.isSent || (isRolledBack && (written != null || each.store.isExact())))) {
-                return this;
-            }
-        }
-        return null;
-    }
-
-    @Override
-    public boolean mayBeStored() {
-        return isUnanswered || rowsByStore.stream().anyMatch(each -> each.isCommitted);
-    }
-
-    @Override
-    public List<Object> writtenBesideParts() {
-        return Objects.requireNonNull(written).stream()
-                .filter(part -> uncommitted()
-                        .noneMatch(each -> each.object() == part
-                                || each.copy().foreignChanges().isCommitted(part)))
-                .toList();
-    }
-
-    @Override
-    public boolean isEntity(Object object) {
-        if (uncommitted().anyMatch(each -> tableOfParts(each).isKnown(object))) {
-            return true;
-        }
-        Keeper owner = Keeper.of(object);
-        return (owner == null || owner.number((Marked) object) == 0)
-                && uncommitted()
-                        .anyMatch(each -> each.copy().foreignChanges().classes().contains(object.getClass()));
-    }
-
-    @Override
-    public void ifLost(Runnable task) {
-        AtomicBoolean hasRun = new AtomicBoolean();
-        uncommitted()
-                .forEach(each -> each.ifCommitIsLost(() -> {
-                    if (!hasRun.getAndSet(true)) {
-                        task.run();
-                    }
-                }));
-    }
-
-    private Stream<SharedObject> uncommitted() {
-        return rowsByStore.stream()
-                .filter(each -> !each.isCommitted)
-                .flatMap(each -> each.objects.stream())
-                .map(Locked::object);
     }
 
     @Override
@@ -365,7 +228,6 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
         /** Adds an object that is up to date with its locked row. */
         void add(SharedObject object, Version version, Image image) {
             transaction.add(version, image);
-            storable.clear();
             hasUpdatedObject |= object.copy().updates() > 0;
             objects.add(new Locked(object, image, image.writes(), object.hasUnlogged(), object.hasCollectedChanges()));
         }
@@ -402,7 +264,6 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
         /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
         private void completeRow(Locked locked) {
             SharedObject object = locked.object;
-            object.copy().edits().beforeCommit(isOfApplication);
             boolean isRemoved = object.isRemovedByThisThread();
             if (isRemoved) {
                 writeRemoval(locked);
@@ -454,7 +315,7 @@ final class SharedCall implements Residence.Completion, UnconfirmedCommit {
                     if (isCommitted) {
                         noteCommit(each.object);
                     } else if (isSent || hasLeftTrace(each)) {
-                        each.object.copy().notCommitted(written == null ? List.of() : written);
+                        each.image.discard();
                     }
                 }
                 transaction.close();

@@ -110,9 +110,6 @@ final class SharedCheckpoints {
         boolean isDue =
                 reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
         if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
-            if (copy.edits().isExact) {
-                copy.foreignChanges().findEdits(/* isComplete= */ true); // The commit rejects a file that has an edit.
-            }
             durable.checkpointer().writeNow(shared.object(), reason, evenIfUnchanged);
             copy.checkpointed();
         }

@@ -117,9 +117,6 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** The names of the classes that were checked for transient fields that are never reset. */
     private final Set<String> checkedForCaches = ConcurrentHashMap.newKeySet();
 
-    /** The names of the classes whose first edit outside of calls has been logged. */
-    final Set<String> editedClasses = ConcurrentHashMap.newKeySet();
-
     private volatile boolean closed;
 
     /** An object that this process owns. This entry must not keep the object reachable. */
@@ -605,10 +602,6 @@ public final class SharedHome extends StoreHome implements Viewed {
         return Stream.concat(
                 ownedObjects.values().stream().map(each -> each.store),
                 liveCopies().map(each -> each.copy().durable().store()));
-    }
-
-    boolean isExact() {
-        return store.isExact();
     }
 
     Environment environment() {

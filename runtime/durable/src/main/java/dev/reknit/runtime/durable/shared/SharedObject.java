@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.shared;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
@@ -11,7 +10,6 @@ import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StagedParticipant;
-import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
@@ -21,11 +19,9 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.GraphDecoding;
-import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;
-import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.time.Nanos;
@@ -105,11 +101,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private volatile @Nullable DurableObject committedRecovery;
 
-    /** The commit that got no answer, until the row is locked again. Guarded by the lock. */
-    private @Nullable Unanswered unanswered;
-
-    private record Unanswered(Image image, Runnable ifLost) {}
-
     SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
         this.home = home;
         this.store = store;
@@ -136,7 +127,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         if (copy.hasEnded()) {
             takeLock.run(); // The call may read, and is rejected if it writes.
         } else {
-            copy.edits().watchTransaction();
             lockAndUpdate(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
             // If an enclosing call is rolled back, it must restore this object's transient fields too.
             Residence.captureInOpenCall(this);
@@ -157,38 +147,19 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
                 limitNanos,
                 remainingNanos -> call.in(store).transaction().lock(subject, copy.image(), remainingNanos));
         takeLock.run();
-        update(version);
-        if (!copy.hasEnded()) {
-            copy.edits().find(/* isComplete= */ false);
-            update(version); // Takes a discarded edit out of the state.
+        if (!copy.hasEnded() && !version.isIn(copy.image())) {
+            boolean isUpdated = copy.update(version);
+            assert isUpdated : "a locked version is readable";
         }
         copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
+            ObjectCopy.foreignChanges(copy.durable().unsaved()).findEdits();
             SharedCall.Rows callRows = call.in(store);
-            if (unanswered != null && callRows.transaction().hasLost(unanswered.image, version)) {
-                UndoLog.apart(unanswered.ifLost);
-            }
-            unanswered = null;
-            if (call.isOfApplication()) {
-                copy.edits().rejectIfDiscarded();
-            }
             callRows.add(this, version, copy.image());
             rows = callRows;
             holder = Thread.currentThread();
             copy.beginChanges();
         }
-    }
-
-    private void update(Version locked) {
-        if (!copy.hasEnded() && !locked.isIn(copy.image())) {
-            boolean isUpdated = copy.update(locked);
-            assert isUpdated : "a locked version is readable";
-        }
-    }
-
-    /** Has a task run when the row is next locked, if it then lacks the commit of the running call. */
-    void ifCommitIsLost(Runnable task) {
-        unanswered = new Unanswered(copy.image(), task);
     }
 
     /** Tries to lock the rows of the leading objects of this store in one statement. Returns how many it handled. */
@@ -412,8 +383,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     /**
-     * Commits, in the background, what the next call would commit, and then runs a task. That is an edit outside of
-     * calls, or the outcome record that a two-phase transaction has appended after it ended.
+     * Commits, in the background, the outcome record that a two-phase transaction has appended after it ended, and then
+     * runs a task. Any later call would also commit that record.
      */
     void commitLater(Runnable then) {
         BACKGROUND.execute(() -> {
@@ -435,20 +406,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     // ---- reads, which lock no row (MovableObject)
 
     @Override
-    public boolean locksForQuery(Class<?> resultType) {
-        if (!copy.edits().isExact || !CopyRules.mayBeMutable(resultType) || Activation.isActive()) {
-            return false;
-        }
-        // A transaction cannot begin within a call that is not atomic.
-        return HeldLocks.current() != null
-                || (UndoLog.isOutside()
-                        && copy.durable().type().joinsTransactions(home.environment())
-                        && Deciders.of(home.environment()).isInWritingTransaction());
-    }
-
-    @Override
     public @Nullable Object read(Getter getter) throws Throwable {
-        copy.edits().watchTransaction();
         Object result = reads.read(getter);
         if (!hasUncommittedInitializers() || lock.isHeldByCurrentThread()) {
             return result;
@@ -465,7 +423,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     /** Updates the copy for a read-only call. Returns with one hold of the Java lock, which the caller releases. */
     @Override
     public void enterToRead(Runnable takeLock) {
-        copy.edits().watchTransaction();
         reads.enter(takeLock);
         if (hasUncommittedInitializers()) {
             lock.unlock(); // The row must be locked before the Java lock.
@@ -606,12 +563,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void factoryReturned() {
         copy.constructed().factoryReturned();
-        if (!isRetained()) {
-            copy.durable().calls().betweenCalls(() -> {
-                copy.edits().acceptInitialization();
-                return true;
-            });
-        }
     }
 
     @Override

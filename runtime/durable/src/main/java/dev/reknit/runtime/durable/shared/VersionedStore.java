@@ -182,9 +182,6 @@ public interface VersionedStore extends SharedStore {
          */
         boolean hasCommitted();
 
-        /** Returns whether a locked version is known to lack the commit of an image, which got no answer. */
-        boolean hasLost(Image unanswered, Version locked);
-
         /** Notes that the {@link #outer} transaction has committed. */
         void committed();
 

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +47,6 @@ public final class GraphPatch {
     /** The objects that patches may have written since the last {@link #finish}. */
     private final List<Object> unfinished = new ArrayList<>(0);
 
-    private Predicate<Object> isEdited = any -> false;
-
     // ---- the index; forgetObjects resets these four fields together
 
     /** The saved objects by number. Null until a patch needs another object than the root. */
@@ -75,11 +72,6 @@ public final class GraphPatch {
         this.root = root;
         this.lock = lock;
         this.classes = new PatchClasses(table.classes(), types, independent);
-    }
-
-    /** Has patches decline to overwrite the objects that a test finds edited. */
-    public void declineIf(Predicate<Object> test) {
-        isEdited = test;
     }
 
     /** Returns whether the classes of the graph allow patches. */
@@ -131,9 +123,6 @@ public final class GraphPatch {
 
     /** Returns the object that receives the changes of a saved one: that object, or its copy. */
     Object toChange(Object object, ReturnedCollections returned) {
-        if (isEdited.test(object)) {
-            throw PatchEntries.declined("an edited object");
-        }
         unfinished.add(object);
         if (object != root) { // The root is not treated as a possible key of a hash table.
             keys.beforeChange(object);

@@ -6,14 +6,12 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
-import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +20,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,20 +33,13 @@ public final class LocalEdits {
     private final Map<Long, Object> objects;
     private final Set<Object> patched;
     private final Predicate<Object> reported;
-    final Mode mode;
-    final ReplacedParts replaced;
+    private final boolean mayKeep;
 
     private final Set<Object> reset = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
-    // PartReuse sets these four fields.
+    // PartReuse sets these three fields.
 
-    /** An edited part that the load has replaced or overwritten; null if there is none. */
-    @Nullable
-    Object discarded;
-
-    /** An edited part from which the edit has removed something that another process has changed; or null. */
-    @Nullable
-    Object overwriting;
+    final List<Object> detached = new ArrayList<>(0);
 
     /** Whether the load resets an edited part or its holder, instead of replacing it. */
     boolean resetsPart;
@@ -61,18 +51,6 @@ public final class LocalEdits {
     private @Nullable Supplier<@Nullable StoredGraph> baseReader;
 
     private @Nullable LiveComparison base;
-
-    /** What a reload does with an edited part. */
-    public enum Mode {
-        /** Keeps it, or resets it if another process has changed it too. */
-        KEEP,
-
-        /** Replaces it instead of keeping it, since a request whose call has failed may make the edit again. */
-        DETACH,
-
-        /** Always replaces it. */
-        EXACT
-    }
 
     enum Edit {
         NONE,
@@ -88,7 +66,7 @@ public final class LocalEdits {
      * @param patched the parts that an unfinished patch has written, which are no edits
      * @param reported tests whether a write to a part has been reported or found
      * @param baseReader returns the base, or null if that is not available
-     * @param replaced receives the parts that are created again
+     * @param mayKeep false if changes may be the remains of a failed call
      */
     public LocalEdits(
             ObjectTable table,
@@ -97,22 +75,14 @@ public final class LocalEdits {
             Set<Object> patched,
             Predicate<Object> reported,
             Supplier<@Nullable StoredGraph> baseReader,
-            Mode mode,
-            ReplacedParts replaced) {
+            boolean mayKeep) {
         this.table = table;
         this.types = types;
         this.objects = objects;
         this.patched = patched;
         this.reported = reported;
         this.baseReader = baseReader;
-        this.mode = mode;
-        this.replaced = replaced;
-    }
-
-    /** Returns a test of whether a part equals its record in a stored state. */
-    public static Predicate<Object> equalIn(StoredGraph stored, StateTypes types, ObjectTable table) {
-        LiveComparison comparison = new LiveComparison(stored, types, table, /* objects= */ null);
-        return part -> comparison.isEqual(table.number(part), part);
+        this.mayKeep = mayKeep;
     }
 
     /** Reports the unsaved changes that a finished load has kept. Returns false if it may have lost others. */
@@ -121,9 +91,8 @@ public final class LocalEdits {
     }
 
     /**
-     * Gives up the edits of the parts that lead to the writes of a failed call. If such a part were replaced, a
-     * repetition could not change it. A part in a collection that the call has written is exempt: the repetition stores
-     * it again, with its edit.
+     * Gives up the edits of the parts that lead to the writes of a failed call. If such a part were replaced, a caller
+     * would still have those writes, and a repeated call would apply them twice.
      */
     public void resetWithHolders(List<Object> written) {
         Map<Object, List<Object>> holders = new IdentityHashMap<>();
@@ -145,32 +114,21 @@ public final class LocalEdits {
                 pending.addAll(holders.getOrDefault(next, List.of()));
             }
         }
-        Object[] collections = written.stream().filter(PartReuse::isCollection).toArray();
-        List<Object> stored = new GraphWalk(table, collections).find(List.copyOf(reset));
-        stored.forEach(reset::remove);
-        // A written collection stays if it belongs to a part that is reset.
-        for (Object each : collections) {
-            if (holders.getOrDefault(each, List.of()).stream().anyMatch(reset::contains)) {
-                reset.add(each);
-            }
-        }
     }
 
     /**
      * Returns whether the load has overwritten an edit, so that no caller can save it any more.
      *
-     * @param isAnyKnown whether an edit was known before the load.
+     * @param isAnyKnown whether an edit was known before the load. If not, the reload after a failed call overwrites
+     *     only the writes of that call
      */
     public boolean isAnyOverwritten(boolean isAnyKnown) {
-        return isAnyKnown ? resetsPart || mayLoseOther : resetsPart;
+        return isAnyKnown ? resetsPart || mayLoseOther : resetsPart && mayKeep;
     }
 
-    public @Nullable Object discarded() {
-        return discarded;
-    }
-
-    public @Nullable Object overwriting() {
-        return overwriting;
+    /** Returns the edited parts that the load has replaced, and their holders. */
+    public List<Object> detached() {
+        return detached;
     }
 
     boolean isReset(@Nullable Object part) {
@@ -189,7 +147,7 @@ public final class LocalEdits {
         // Comparing a view would renew the fingerprint of its collection, which is classified separately.
         boolean isWritten = reported.test(part)
                 || (!Serializers.of(part).isView(part) && table.isChanged(part, /* otherwise= */ false));
-        boolean canStay = later != null && mode != Mode.EXACT;
+        boolean canStay = later != null && mayKeep;
         if (!isWritten && !(canStay && mayHaveUnreportedWrite(number, part))) {
             return Edit.NONE;
         }
@@ -198,7 +156,7 @@ public final class LocalEdits {
             return Edit.NONE; // The object had already left the state.
         }
         if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {
-            return isReset(part) ? Edit.RESET : Edit.LOCAL;
+            return Edit.LOCAL;
         }
         if (!isWritten || (earlier != null && earlier.isEqual(number, part))) {
             return Edit.NONE;
@@ -210,27 +168,6 @@ public final class LocalEdits {
     boolean isChangedElsewhere(long number, LiveComparison later) {
         LiveComparison earlier = base();
         return earlier == null || !later.hasSameRecord(earlier, number);
-    }
-
-    /** Sets {@link #overwriting}, given the numbers of the parts that keep their edits. */
-    void findOverwriting(LiveParts parts, LiveComparison later, LongStream kept) {
-        Object root = parts.constructed().stream()
-                .filter(SaveableSerializer::isOwner)
-                .findAny()
-                .orElseThrow();
-        GraphWalk walk = new GraphWalk(table, root).complete();
-        Set<Long> removed = new HashSet<>();
-        kept.filter(any -> !walk.isIncomplete()).forEach(number -> {
-            Deque<Long> pending = new ArrayDeque<>(List.of(number));
-            while (!pending.isEmpty()) {
-                later.forEachReferenceOf(pending.remove(), held -> {
-                    if (!walk.hasMet(held) && later.hasRecord(held) && removed.add(held)) {
-                        pending.add(held);
-                        overwriting = isChangedElsewhere(held, later) ? objects.get(number) : overwriting;
-                    }
-                });
-            }
-        });
     }
 
     /** A barrier reports a write only after it has happened, and misses one by reflection. */

@@ -60,14 +60,6 @@ public final class GraphWalk {
         return read;
     }
 
-    /** Continues until the walk ends, and returns it. */
-    public GraphWalk complete() {
-        while (!isDone()) {
-            boolean unused = read();
-        }
-        return this;
-    }
-
     /** Continues until the walk ends or arrives at an object, and returns whether it has arrived. */
     public boolean reaches(Object wanted) {
         while (!isDone() && next() != wanted) {

@@ -39,7 +39,6 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     @Override
     public V setValue(V newValue) {
         V old = value;
-        TrackedCollection.checkWrite(chain.collection());
         UndoLog log = UndoLog.current();
         if (log != null) {
             chain.saveBeforeChange(this, log);

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
@@ -123,7 +122,6 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
-        TrackedCollection.checkWrite(collection());
         UndoLog log = UndoLog.current();
         noteKey(key, log);
         noteValue(key, value);
@@ -183,7 +181,6 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void clear() {
-        TrackedCollection.checkWrite(collection());
         UndoLog log = UndoLog.current();
         modCount++;
         if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
@@ -202,7 +199,6 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
-        TrackedCollection.checkWrite(collection());
         UndoLog log = UndoLog.current();
         if (log != null && logsElseSave(link.key, link, log)) {
             ChainUndo.logPresent(this, link, mayMove, log);

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -93,7 +92,6 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     // ---- changes
 
     void set(Node<E> node, E item) {
-        TrackedCollection.checkWrite(list);
         UndoLog log = UndoLog.current();
         if (log != null && Births.logs(list, log)) {
             log.begin(3, 0); // Three references and no numbers.
@@ -139,7 +137,6 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     }
 
     void clear() {
-        TrackedCollection.checkWrite(list);
         UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : UndoLog.current();
         replaceRun(sentinel, null, null, sentinel, 0);
         reportChangeAtUnknownIndex();
@@ -148,7 +145,6 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
-        TrackedCollection.checkWrite(list);
         UndoLog log = UndoLog.current();
         if (log != null && Births.logs(list, log)) {
             log.begin(5, 1); // Five references and one number.

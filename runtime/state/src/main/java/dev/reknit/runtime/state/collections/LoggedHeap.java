@@ -3,7 +3,6 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
@@ -77,7 +76,6 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
-        TrackedCollection.checkWrite(collection);
         modCount++;
         int index = size;
         if (index == array.length) {
@@ -94,7 +92,6 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void poll() {
-        TrackedCollection.checkWrite(collection);
         E moved = removeLast();
         try {
             if (size > 0) {
@@ -108,7 +105,6 @@ final class LoggedHeap<E> extends SpliceSource {
     /** Removes an element. Returns the last element if it has moved to a position before the index; otherwise null. */
     @Nullable
     E removeAt(int index) {
-        TrackedCollection.checkWrite(collection);
         try {
             return removeAndSift(index);
         } finally {
@@ -150,7 +146,6 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void clear() {
-        TrackedCollection.checkWrite(collection);
         modCount++;
         saveAll();
         Arrays.fill(array, 0, size, null);
@@ -160,7 +155,6 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     boolean removeIf(Predicate<? super E> filter) {
-        TrackedCollection.checkWrite(collection);
         int expected = ++modCount;
         BitSet removed = new BitSet();
         int end = size;

@@ -5,7 +5,6 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
 import java.util.Collection;
@@ -218,7 +217,6 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Removes the element for a key from a JDK view, and returns whether it was present. */
     final boolean remove(@Nullable Object key, Collection<?> view, @Nullable Object element) {
-        TrackedCollection.checkWrite(collection());
         UndoLog log = UndoLog.current();
         if (log != null) {
             saveBeforeRemoval(key, log);
@@ -234,7 +232,6 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Removes the element that a JDK iterator returned last. */
     void remove(@Nullable Object key, Iterator<?> iterator) {
-        TrackedCollection.checkWrite(collection());
         UndoLog log = UndoLog.current();
         if (log != null && mutableKeys != null && hasUnstableKeys()) {
             mutableKeys.saveStored(key, /* value= */ null, log); // A map is copied, since the value is unknown.
@@ -248,7 +245,6 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Sets the value of a JDK entry object. */
     final V set(Map.Entry<K, V> entry, V value) {
         noteValue(entry.getKey(), value);
-        TrackedCollection.checkWrite(collection());
         UndoLog log = UndoLog.current();
         if (log != null) {
             saveBeforeSetValue(entry, log);

@@ -48,7 +48,6 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             return false;
         }
         K key = (K) ((Map.Entry<?, ?>) entry).getKey();
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         boolean removed = view.remove(entry);
@@ -89,7 +88,6 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         @Override
         public V setValue(V value) {
             contents.noteValue(entry.getKey(), value);
-            TrackedCollection.checkWrite(contents.collection());
             UndoLog log = UndoLog.current();
             contents.saveBeforeChangeOfStored(entry.getKey(), entry.getValue(), log);
             V old = entry.setValue(value);
@@ -142,7 +140,6 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
                 throw new IllegalStateException();
             }
             K key = removed.getKey(); // Read the key before the removal, which may reuse this entry for another key.
-            TrackedCollection.checkWrite(contents.collection());
             UndoLog log = UndoLog.current();
             contents.saveBeforeChangeOfStored(key, removed.getValue(), log);
             entries.remove();

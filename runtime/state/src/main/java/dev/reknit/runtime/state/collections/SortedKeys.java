@@ -73,7 +73,6 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         if (ofMap) {
             throw new UnsupportedOperationException();
         }
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         contents.noteKey(element, log);
         saveBeforeChange(element, log);
@@ -93,7 +92,6 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforeChange((E) element, log);
         return contents.report(view.remove(element), element, log);
@@ -111,7 +109,6 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E pollLogged(E next, boolean first) {
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? view.pollFirst() : view.pollLast();

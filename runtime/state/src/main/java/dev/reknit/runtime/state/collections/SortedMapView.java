@@ -37,7 +37,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         V old = view.put(key, value);
@@ -48,7 +47,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         V present = view.putIfAbsent(key, value);
@@ -59,7 +57,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforeChange((K) key, log);
         V removed = view.remove(key);
@@ -69,7 +66,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         return trackComputed(key, view.computeIfAbsent(key, function), log);
@@ -77,7 +73,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforeChange(key, log);
         trackOldValue(key);
@@ -86,7 +81,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         trackOldValue(key);
@@ -96,7 +90,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         saveBeforePut(key, log);
         trackOldValue(key);
@@ -147,7 +140,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         if (next == null) {
             return null;
         }
-        TrackedCollection.checkWrite(contents.collection());
         UndoLog log = UndoLog.current();
         contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();

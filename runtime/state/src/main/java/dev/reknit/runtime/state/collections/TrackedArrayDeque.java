@@ -139,7 +139,6 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private @Nullable UndoLog saveAddition(boolean first) {
         changes++;
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && Births.logs(this, log)) {
             log.begin(1, 2);
@@ -177,7 +176,6 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private @Nullable UndoLog saveRemoval(int index, E element) {
         changes++;
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && Births.logs(this, log)) {
             log.begin(2, 2);
@@ -258,7 +256,6 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private @Nullable UndoLog saveAll() {
         changes++;
         trackAllElements();
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && !isEmpty() && Births.logs(this, log)) {
             log.begin(2, 0);

@@ -164,7 +164,6 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     /** Logs an element before it is replaced. Returns the log to pass to {@link #reportWrite} afterwards. */
     @Nullable
     UndoLog saveElement(int index) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && index < size() && Births.logs(this, log)) {
             log.begin(2, 1);
@@ -206,7 +205,6 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public E remove(int index) {
         E old = elements.trackReturned(super.get(index));
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && Births.logs(this, log)) {
             log.begin(2, 2);
@@ -342,7 +340,6 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     private @Nullable UndoLog saveInsertion(int index, Undo kind) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             logSplice(index, Elements.NONE, kind, log);
@@ -356,7 +353,6 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
      */
     @Nullable
     UndoLog saveRange(int from, int to) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && from < to) {
             logSplice(from, super.subList(from, to).toArray(), ArrayListUndo.SPLICED, log);

@@ -66,7 +66,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int bitIndex) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && bitIndex >= 0 && Births.logs(this, log)) {
             log.begin(1, 2);
@@ -100,7 +99,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int fromIndex, int toIndex) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null || fromIndex < 0 || toIndex <= fromIndex) {
             return log;
@@ -121,7 +119,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.clear();
         reportWrite(log);
@@ -129,7 +126,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void and(BitSet set) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.and(set);
         reportWrite(log);
@@ -137,7 +133,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void or(BitSet set) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.or(set);
         reportWrite(log);
@@ -145,7 +140,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void xor(BitSet set) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.xor(set);
         reportWrite(log);
@@ -153,7 +147,6 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void andNot(BitSet set) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = saveAll(UndoLog.current());
         super.andNot(set);
         reportWrite(log);

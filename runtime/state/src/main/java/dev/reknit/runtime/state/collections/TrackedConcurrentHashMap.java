@@ -78,7 +78,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteEntry(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             return putInScope(key, value, /* ifAbsent= */ false, log);
@@ -92,7 +91,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         entries.noteEntry(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             return putInScope(key, value, /* ifAbsent= */ true, log);
@@ -122,7 +120,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        TrackedCollection.checkWrite(this);
         if (!entries.mustLogOrReport(UndoLog.current())) {
             super.putAll(new PutAllSource<>(entries, from));
             entries.reportBulkWrite(/* log= */ null);
@@ -134,7 +131,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     @SuppressWarnings("unchecked") // A key of any type may be looked up.
     public @Nullable V remove(Object key) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             V removed = super.remove(key);
@@ -162,7 +158,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     /** Replaces a value that equals the expected one, or removes the entry if the new value is null. */
     @SuppressWarnings("unchecked") // A key of any type may be looked up.
     private boolean replaceIfEqual(Object key, @Nullable Object expected, @Nullable V value) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean done = value == null ? super.remove(key, expected) : super.replace((K) key, (V) expected, value);
@@ -191,7 +186,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public @Nullable V replace(K key, V value) {
         Objects.requireNonNull(value);
         entries.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             V old = super.replace(key, value);
@@ -216,7 +210,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         if (UndoLog.current() == null) {
             super.clear();
             entries.reportBulkWrite(/* log= */ null);
@@ -233,7 +226,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (known != null) {
             return entries.trackReturned(known);
         }
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         V value = super.computeIfAbsent(
                 key, same -> beforeStoring(key, null, mapping.apply(same), /* isComputed= */ false, log));
@@ -247,7 +239,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
         Objects.requireNonNull(remapping);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         V value = super.computeIfPresent(key, (same, now) -> {
             V next = remapping.apply(same, entries.trackReturned(now));
@@ -261,7 +252,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         V value = super.compute(key, (same, now) -> {
             V next = remapping.apply(same, now == null ? null : entries.trackReturned(now));
@@ -276,7 +266,6 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(value);
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         V merged = super.compute(key, (same, now) -> {
             V next = now == null ? value : remapping.apply(entries.trackReturned(now), value);

@@ -141,7 +141,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                     throw new IllegalStateException();
                 }
                 last = null;
-                TrackedCollection.checkWrite(TrackedConcurrentLinkedQueue.this);
                 UndoLog log = UndoLog.current();
                 if (log == null) {
                     // change() only records that the deque changes; the iterator already refers to it.
@@ -170,7 +169,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     public boolean offer(E e) {
         Objects.requireNonNull(e);
         elements.noteAdded(e);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             nodes.add(e, /* first= */ false, /* change= */ null);
@@ -192,7 +190,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             Objects.requireNonNull(each);
         }
         elements.noteAdded(added);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean any = nodes.addAll(added, /* change= */ null);
@@ -217,7 +214,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     private @Nullable E removeHead() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E polled = nodes.poll(/* change= */ null);
@@ -232,7 +228,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public boolean remove(@Nullable Object o) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (o == null) {
             return false;
@@ -263,7 +258,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
-        TrackedCollection.checkWrite(this);
         if (UndoLog.current() == null) {
             try {
                 return nodes.change(all -> all.removeIf(filter));

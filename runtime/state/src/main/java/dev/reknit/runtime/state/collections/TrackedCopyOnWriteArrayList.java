@@ -163,7 +163,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public E set(int index, E element) {
         trackAllElements();
         elements.noteAdded(element);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.set(index, element);
@@ -209,7 +208,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     /** Logs an insertion that is about to be made; returns null outside a scope. */
     private @Nullable Splice logInsertion(int index, @Nullable Object... added) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         return log == null
                 ? null
@@ -228,7 +226,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public E remove(int index) {
         trackAllElements();
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.remove(index);
@@ -286,7 +283,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public int addAllAbsent(Collection<? extends E> c) {
         @Nullable Object[] offered = c.toArray();
         elements.noteAdded(offered);
-        TrackedCollection.checkWrite(this);
         if (UndoLog.current() == null) {
             int added = super.addAllAbsent(new HandedArray<E>(offered));
             if (added > 0) {
@@ -333,7 +329,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
      */
     private boolean removeMatching(Predicate<? super E> filter) {
         trackAllElements();
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean removed = super.removeIf(filter);
@@ -355,7 +350,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
         trackAllElements();
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.replaceAll(each -> given(operator.apply(each)));
@@ -381,7 +375,6 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
         trackAllElements();
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.sort(c);

@@ -97,37 +97,37 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     @Override
     public boolean add(E e) {
-        return reportWrite(listToWrite().addIfAbsent(e));
+        return reportWrite(list.addIfAbsent(e));
     }
 
     @Override
     public boolean addAll(Collection<? extends E> c) {
-        return reportWrite(listToWrite().addAllAbsent(c) > 0);
+        return reportWrite(list.addAllAbsent(c) > 0);
     }
 
     @Override
     public boolean remove(@Nullable Object o) {
-        return reportWrite(listToWrite().remove(o));
+        return reportWrite(list.remove(o));
     }
 
     @Override
     public boolean removeAll(Collection<?> c) {
-        return reportWrite(listToWrite().removeAll(c));
+        return reportWrite(list.removeAll(c));
     }
 
     @Override
     public boolean retainAll(Collection<?> c) {
-        return reportWrite(listToWrite().retainAll(c));
+        return reportWrite(list.retainAll(c));
     }
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
-        return reportWrite(listToWrite().removeIf(filter));
+        return reportWrite(list.removeIf(filter));
     }
 
     @Override
     public void clear() {
-        reportWrite(listToWrite().removeIf(element -> true));
+        reportWrite(list.removeIf(element -> true));
     }
 
     @Override
@@ -155,11 +155,6 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     @Override
     public void reknit$mark(long now) {
         mark = now;
-    }
-
-    private TrackedCopyOnWriteArrayList<E> listToWrite() {
-        TrackedCollection.checkWrite(this);
-        return list;
     }
 
     private boolean reportWrite(boolean changed) {

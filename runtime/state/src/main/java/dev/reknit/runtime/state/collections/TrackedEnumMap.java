@@ -64,7 +64,6 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -82,7 +81,6 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
@@ -97,7 +95,6 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);

@@ -108,7 +108,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteEntry(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -121,7 +120,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         int sizeBefore = size();
         entries.notePutAll(from.size());
@@ -138,7 +136,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         entries.noteEntry(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
@@ -153,7 +150,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
@@ -168,7 +164,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public boolean remove(@Nullable Object key, @Nullable Object value) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
@@ -184,7 +179,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
@@ -196,7 +190,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public boolean replace(K key, V expected, V value) {
         entries.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
@@ -213,7 +206,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V replace(K key, V value) {
         entries.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
@@ -233,7 +225,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             return entries.trackReturned(present);
         }
         entries.noteKey(key);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -248,7 +239,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         int sizeBefore = size();
         V value = super.computeIfPresent(key, log == null ? remapping : withLogging(remapping, key, log));
@@ -262,7 +252,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         int sizeBefore = size();
         V value = super.compute(key, log == null ? remapping : withLogging(remapping, key, log));
@@ -275,7 +264,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log); // The function is not called for such a key, and so cannot log it.
@@ -322,7 +310,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
         entries.trackReturnedEntries();
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);

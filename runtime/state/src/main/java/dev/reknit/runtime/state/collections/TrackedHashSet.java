@@ -64,7 +64,6 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     @Override
     public boolean add(E element) {
         entries.noteKey(element);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && !super.contains(element)) {
             entries.saveValue(element, log);
@@ -79,7 +78,6 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public boolean remove(@Nullable Object element) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && super.contains(element)) {
             entries.saveEntry(element, log);
@@ -93,7 +91,6 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);

@@ -111,7 +111,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V old = super.put(key, value);
@@ -122,7 +121,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V present = super.putIfAbsent(key, value);
@@ -140,7 +138,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange((K) key, log);
         int before = size();
@@ -152,7 +149,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
         contents.noteValue(key, newValue);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
@@ -163,7 +159,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V replace(K key, V value) {
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         V old = super.replace(key, value);
@@ -174,7 +169,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
         Objects.requireNonNull(function);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         V present = isEmpty() ? null : super.get(key);
         // In a scope, log a present key too, as earlier releases did: the hashes of the undo log must match theirs.
@@ -193,7 +187,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         int before = size();
@@ -205,7 +198,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V value = super.compute(key, trackingOldValue(function));
@@ -218,7 +210,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
         contents.noteValue(key, value);
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
         V merged = super.merge(
@@ -259,7 +250,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeMapUndo.saveAll(this, new TreeMap<>(raw()), log);
@@ -283,7 +273,6 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         if (next == null) {
             return null;
         }
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? super.pollFirstEntry() : super.pollLastEntry();

@@ -119,7 +119,6 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public boolean add(E element) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(element, log);
         return contents.report(super.add(element), element, log);
@@ -137,7 +136,6 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange((E) element, log);
         return contents.report(super.remove(element), element, log);
@@ -145,7 +143,6 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public void clear() {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
@@ -179,7 +176,6 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
-        TrackedCollection.checkWrite(this);
         UndoLog log = UndoLog.current();
         contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? super.pollFirst() : super.pollLast();
