@@ -38,6 +38,10 @@ public class Cart {
             };
             var other = CompletableFuture.runAsync(() -> slow.order(-1, payment), task -> new Thread(task).start());
             waiting.acquireUninterruptibly();
+            Runnable earlierOrders = () -> {
+                for (int i = 0; i < size; i++) stock.take(4);
+            };
+            CompletableFuture.runAsync(earlierOrders, task -> new Thread(task).start()).join();
             for (int i = 0; i < size; i++) {
                 int number = i;
                 Declined.tolerate(() -> cart.order(number % 4, () -> {

@@ -11,7 +11,7 @@ enum CostProgram {
     ORDER_BOOK("Exchange", Growth.WORK, 300),
     JSOUP("Page", Growth.WORK, 200),
     LINKED_OBJECTS("Payroll", Growth.WORK, 200),
-    WAITING_PAYMENT("Cart", Growth.WORK, 2_000),
+    WAITING_PAYMENT("Cart", Growth.WORK, 1_000),
     SKIPPED_ROWS("Batch", Growth.WORK, 500),
     BEANS("Beans", Growth.WORK, 100),
     BEANS_AND_ATOMIC("CountedBeans", Growth.WORK, 100);
