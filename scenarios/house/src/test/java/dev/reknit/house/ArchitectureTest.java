@@ -417,8 +417,9 @@ class ArchitectureTest {
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state.wrappers", Set.of());
         arrows.put("state.fields", Set.of(""));
-        arrows.put("state", Set.of("", "event", "state.fields", "state.wrappers", "time"));
-        arrows.put("state.collections", Set.of("state", "state.wrappers"));
+        arrows.put("state.keys", Set.of());
+        arrows.put("state", Set.of("", "event", "state.fields", "state.keys", "state.wrappers", "time"));
+        arrows.put("state.collections", Set.of("state", "state.keys", "state.wrappers"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
         arrows.put("store", Set.of("", "config", "event", "lock", "time"));

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.keys.KeyPlace;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

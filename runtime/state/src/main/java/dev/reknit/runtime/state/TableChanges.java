@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -116,7 +118,7 @@ final class TableChanges {
     /** Returns whether a collection is copied only for a bulk change, which costs its size in any case. */
     boolean logsKeys(@Nullable Object collection, UndoLog log) {
         Use use = find(collection);
-        return use != null && use.table.logsKeys(log);
+        return use != null && TableLog.logsKeys(use.table, log);
     }
 
     // ---- rollback

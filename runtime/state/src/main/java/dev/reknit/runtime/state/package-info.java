@@ -48,8 +48,7 @@
  *       {@code RedundantEntries}, {@code EntryCursor}.
  *   <li>Failed and late calls: {@code FailedRollback}, {@code HeapReserve}, {@code ScopeHeadroom}, {@code TimedScopes},
  *       {@code RevertedWrites}, {@code OtherReceivers}, {@code PathSearch}.
- *   <li>Mutable keys: {@code KeyedTable}, {@code KeyPlace}, {@code TableChange}, {@code TableChanges},
- *       {@code TableDraft}.
+ *   <li>Mutable keys: {@code TableLog}, {@code TableChange}, {@code TableChanges}, {@code TableDraft}.
  *   <li>Other threads' writes to tracked state: {@code Separation}, {@code LockSections}, {@code WriteHistory},
  *       {@code LoggedWrite}, {@code LaterWrites}, {@code LastWrites}, {@code FieldWriters}, {@code ElementWrites},
  *       {@code RollbackLocks}, {@code LockProbe}.

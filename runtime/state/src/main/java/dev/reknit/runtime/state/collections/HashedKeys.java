@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.KeyPlace;
-import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +20,17 @@ final class HashedKeys<K extends @Nullable Object, V extends @Nullable Object> e
     }
 
     @Override
-    protected Marked collection() {
+    public Marked collection() {
         return table.collection();
     }
 
     @Override
-    protected int size() {
+    public int size() {
         return table.count();
     }
 
     @Override
-    protected @Nullable KeyPlace locate(@Nullable Object key) {
+    public @Nullable KeyPlace locate(@Nullable Object key) {
         V value = table.get(key);
         boolean isPresent = value != null || table.has(key);
         Object stored = isPresent ? table.storedKey(key) : key;
@@ -42,7 +42,7 @@ final class HashedKeys<K extends @Nullable Object, V extends @Nullable Object> e
 
     @Override
     @SuppressWarnings("unchecked") // The key and value came from this table.
-    protected boolean restore(KeyPlace place) {
+    public boolean restore(KeyPlace place) {
         if (place.isPresent()) {
             table.restoreEntry((K) place.key(), (V) place.value());
         } else {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.KeyPlace;
-import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +20,17 @@ final class LinkedKeys<K, V> extends KeyedTable {
     }
 
     @Override
-    protected Marked collection() {
+    public Marked collection() {
         return chain.collection();
     }
 
     @Override
-    protected int size() {
+    public int size() {
         return chain.size();
     }
 
     @Override
-    protected @Nullable KeyPlace locate(@Nullable Object key) {
+    public @Nullable KeyPlace locate(@Nullable Object key) {
         Link<K, V> link = chain.find(key);
         Object stored = link == null ? key : link.key;
         if (stored instanceof Comparable && chain.find(new CollisionProbe(stored)) != null) {
@@ -48,7 +48,7 @@ final class LinkedKeys<K, V> extends KeyedTable {
 
     @Override
     @SuppressWarnings({"unchecked", "NullAway"}) // The key and value came from this table, and may be null.
-    protected boolean restore(KeyPlace place) {
+    public boolean restore(KeyPlace place) {
         K key = (K) place.key();
         V value = (V) place.value();
         if (!place.isPresent()) {

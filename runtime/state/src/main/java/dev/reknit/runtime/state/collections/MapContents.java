@@ -3,10 +3,11 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
-import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.WrittenValues;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
@@ -120,7 +121,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Called after an operation for which a key was saved, also if it has changed nothing. */
     final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
         if (mutableKeys != null && log != null) {
-            mutableKeys.changed(key, log);
+            UseLog.keyChanged(mutableKeys, key, log);
         }
     }
 
@@ -162,7 +163,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 if (unstable && !untracked && !hasHadKeys && !untrackedValues) {
                     mutableKeys = newMutableKeys();
                 } else if (untracked && mutableKeys != null) {
-                    mutableKeys.note(key);
+                    UseLog.noteInserted(mutableKeys, key);
                 }
             }
         }
@@ -187,7 +188,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 untrackedValues = true;
                 tracksReturned = true;
                 if (mutableKeys != null) {
-                    mutableKeys.note(value);
+                    UseLog.noteInserted(mutableKeys, value);
                 }
             } else {
                 lastPlainValueClass = value.getClass();
@@ -197,7 +198,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Returns whether the running call must copy the whole map before it reads from it. */
     private boolean isCopiedOnRead(UndoLog log) {
-        return (mutableKeys == null || !mutableKeys.logsKeys(log)) && hasUnstableKeys();
+        return (mutableKeys == null || !UseLog.logsKeys(mutableKeys, log)) && hasUnstableKeys();
     }
 
     /** Returns whether the running call cannot rely on the hash codes of the keys. */
@@ -234,7 +235,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     void remove(@Nullable Object key, Iterator<?> iterator) {
         UndoLog log = UndoLog.current();
         if (log != null && mutableKeys != null && hasUnstableKeys()) {
-            mutableKeys.saveStored(key, /* value= */ null, log); // A map is copied, since the value is unknown.
+            UseLog.saveStoredKey(
+                    mutableKeys, key, /* value= */ null, log); // A map is copied, since the value is unknown.
         } else if (log != null) {
             saveBeforeRemoval(key, log);
         }
@@ -362,7 +364,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Copies the map, with all keys and values. */
     final void copyWholeMap(UndoLog log) {
         if (mutableKeys != null) {
-            mutableKeys.copy(log);
+            UseLog.copyTable(mutableKeys, log);
         } else {
             log.copy(collection());
         }

@@ -3,9 +3,10 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
-import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.UseLog;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +110,7 @@ abstract class OrderedContents<K> extends SpliceSource {
             hasHadContents = true;
             chooseByFirstKey(key);
         } else if (mutableKeys != null) {
-            mutableKeys.note(key);
+            UseLog.noteInserted(mutableKeys, key);
         }
         if (unstable || key == null || key.getClass() == lastStableKeyClass) {
             return; // The key cannot change any flag.
@@ -152,7 +153,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Called after an operation for which a key was saved, also if it has changed nothing. */
     final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
         if (mutableKeys != null && log != null) {
-            mutableKeys.changed(key, log);
+            UseLog.keyChanged(mutableKeys, key, log);
         }
     }
 
@@ -174,7 +175,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     final void noteValue(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
         if (mutableKeys != null) {
-            mutableKeys.note(value);
+            UseLog.noteInserted(mutableKeys, value);
         } else if (!hasHadContents && value != null) {
             hasHadContents = CopyRules.isCopied(value) && !CopyRules.isRecordOfValues(value);
         }
@@ -208,7 +209,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Logs an entry that is changed or removed without a lookup. {@code value} is null if it is not known. */
     final void saveBeforeChangeOfStored(K key, @Nullable Object value, @Nullable UndoLog log) {
         if (log != null && mutableKeys != null && Births.logs(collection, log)) {
-            mutableKeys.saveStored(key, value, log);
+            UseLog.saveStoredKey(mutableKeys, key, value, log);
         } else {
             saveBeforeChange(key, log);
         }
@@ -221,7 +222,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Like {@link #logsByKeyElseCopy}, for a change of the entry that the lookup of a key finds. */
     final boolean logsByKeyElseSave(K key, UndoLog log) {
         if (mutableKeys != null && Births.logs(collection, log)) {
-            mutableKeys.save(key, log);
+            UseLog.saveKey(mutableKeys, key, log);
             return false;
         }
         return logsByKeyElseCopy(log);
@@ -229,7 +230,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     private void copy(UndoLog log) {
         if (mutableKeys != null) {
-            mutableKeys.copy(log);
+            UseLog.copyTable(mutableKeys, log);
         } else {
             log.copy(collection);
         }
@@ -281,7 +282,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         UndoLog log = UndoLog.current();
         if (log != null) {
             if (hasUnstableKeys()
-                    && (mutableKeys == null || !mutableKeys.logsKeys(log))
+                    && (mutableKeys == null || !UseLog.logsKeys(mutableKeys, log))
                     && Births.logs(collection, log)) {
                 copy(log);
             }

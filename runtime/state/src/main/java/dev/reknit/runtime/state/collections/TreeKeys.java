@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.KeyPlace;
-import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableSet;
@@ -28,23 +28,23 @@ final class TreeKeys<K> extends KeyedTable {
     }
 
     @Override
-    protected Marked collection() {
+    public Marked collection() {
         return contents.collection();
     }
 
     @Override
-    protected int size() {
+    public int size() {
         return contents.size();
     }
 
     @Override
-    protected boolean isSorted() {
+    public boolean isSorted() {
         return true;
     }
 
     /** Iterators find the true neighbours of an entry. {@code lower} would compare them, and they may have changed. */
     @Override
-    protected @Nullable KeyPlace locate(@Nullable Object key) {
+    public @Nullable KeyPlace locate(@Nullable Object key) {
         Comparator<? super K> order = ascending.comparator();
         if ((order == null ? ((Comparable<Object>) key).compareTo(key) : order.compare((K) key, (K) key)) != 0) {
             return null; // An order that admits duplicates never finds a key.
@@ -67,7 +67,7 @@ final class TreeKeys<K> extends KeyedTable {
     }
 
     @Override
-    protected boolean restore(KeyPlace place) {
+    public boolean restore(KeyPlace place) {
         if (collection() instanceof TrackedTreeMap<?, ?> map) {
             Object unused = place.isPresent()
                     ? ((TrackedTreeMap<Object, Object>) map).put(place.key(), place.value())

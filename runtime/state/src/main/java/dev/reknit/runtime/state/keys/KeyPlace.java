@@ -1,4 +1,4 @@
-package dev.reknit.runtime.state;
+package dev.reknit.runtime.state.keys;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ public record KeyPlace(
     public static final Object NONE = new Object();
 
     /** Compares by identity, and so runs no application code. */
-    boolean isSame(KeyPlace other) {
+    public boolean isSame(KeyPlace other) {
         return isPresent == other.isPresent
                 && key == other.key
                 && value == other.value
@@ -30,7 +30,7 @@ public record KeyPlace(
                 && hasSameNeighbours(other);
     }
 
-    boolean hasSameNeighbours(KeyPlace other) {
+    public boolean hasSameNeighbours(KeyPlace other) {
         return previous == other.previous && next == other.next;
     }
 }
