@@ -11,7 +11,9 @@ module dev.reknit.store {
             dev.reknit.backup,
             dev.reknit.durable,
             dev.reknit.jdbc,
-            dev.reknit.shipping,
+            dev.reknit.shipping;
+    exports dev.reknit.runtime.store.lifecycle to
+            dev.reknit.durable,
             dev.reknit.workflow;
 
     uses dev.reknit.runtime.store.FolderLocator;

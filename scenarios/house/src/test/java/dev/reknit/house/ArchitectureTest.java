@@ -422,7 +422,8 @@ class ArchitectureTest {
         arrows.put("state.collections", Set.of("state", "state.keys", "state.wrappers"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
-        arrows.put("store", Set.of("", "config", "event", "lock", "time"));
+        arrows.put("store.lifecycle", Set.of(""));
+        arrows.put("store", Set.of("", "config", "event", "lock", "store.lifecycle", "time"));
         arrows.put("store.internal", Set.of("", "event", "store"));
         arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
         arrows.put("encoding", Set.of("", "event", "state", "state.collections", "state.fields"));
@@ -450,6 +451,7 @@ class ArchitectureTest {
                         "state.fields",
                         "store",
                         "store.internal",
+                        "store.lifecycle",
                         "time",
                         "view"));
         return arrows;

@@ -7,7 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.internal.StoreClosings;
+import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.ChildRun;

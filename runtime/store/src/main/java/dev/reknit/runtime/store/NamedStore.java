@@ -4,7 +4,7 @@ import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.lock.Lease;
-import dev.reknit.runtime.store.internal.SoleWriter;
+import dev.reknit.runtime.store.lifecycle.SoleWriter;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;

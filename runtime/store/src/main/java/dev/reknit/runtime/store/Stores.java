@@ -10,7 +10,7 @@ import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
-import dev.reknit.runtime.store.internal.StoreClosings;
+import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import dev.reknit.runtime.time.SystemTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -148,8 +148,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * settings, only {@code onFailure} and {@code ship} apply; they are read from the {@code reknit.properties} that
      * the thread's context class loader finds.
      *
-     * @throws IllegalStateException if a store of that name already exists
-     * @throws StoreException if the name is being closed
+     * @throws IllegalStateException if a store of that name already exists, or the stores are being closed
      */
     public synchronized void bind(String name, Store store) {
         closings.checkNotClosing(name);

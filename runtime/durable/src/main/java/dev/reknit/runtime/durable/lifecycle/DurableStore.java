@@ -34,7 +34,7 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.internal.SoleWriter;
+import dev.reknit.runtime.store.lifecycle.SoleWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -152,7 +152,8 @@ public final class DurableStore {
      * Opens a store that belongs to this process: builds its index, and completes interrupted deletions.
      *
      * @param packs creates the extension that manages the store's packs, which a deletion has to rewrite
-     * @throws StoreException if the store cannot be read, or another instance writes to it
+     * @throws StoreException if the store cannot be read
+     * @throws IllegalStateException if another instance writes to it
      */
     public static DurableStore open(
             String name,

@@ -24,9 +24,10 @@ import dev.reknit.runtime.durable.replica.StandIn;
 import dev.reknit.runtime.redundancy.StateTransfer;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.internal.StoreClosings;
+import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -274,7 +275,10 @@ public final class Durables {
             all.beforeClosing(homes::drain);
             StoreClosings closings = StoreClosings.of(environment);
             closings.tasks().add(this::close);
-            closings.setAwaited(() -> Thread.holdsLock(homes) || Activation.isActive() || UndoLog.current() != null);
+            closings.setAwaited(() -> Thread.currentThread() instanceof IoThread
+                    || Thread.holdsLock(homes)
+                    || Activation.isActive()
+                    || UndoLog.current() != null);
             all.atEnd(() -> homes.openStores().forEach(DurableStore::end));
         }
         return all;

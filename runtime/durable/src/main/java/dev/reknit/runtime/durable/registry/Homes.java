@@ -19,7 +19,7 @@ import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.internal.StoreClosings;
+import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

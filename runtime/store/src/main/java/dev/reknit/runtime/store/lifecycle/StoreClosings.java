@@ -1,8 +1,6 @@
-package dev.reknit.runtime.store.internal;
+package dev.reknit.runtime.store.lifecycle;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.store.IoThread;
-import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -93,16 +91,15 @@ public final class StoreClosings {
                 running.remove(subject);
                 own.ended.complete(true);
             }
-        } else if (other.thread != own.thread && !(own.thread instanceof IoThread) && !isAwaited.getAsBoolean()) {
-            other.ended.join(); // Not on a store's own threads, as in a listener: the close waits for them.
+        } else if (other.thread != own.thread && !isAwaited.getAsBoolean()) {
+            other.ended.join();
         }
     }
 
     public void checkNotClosing(String name) {
         if (areAllClosing || running.containsKey(name)) {
-            throw new StoreException(
-                    "Store " + name + " is being closed, for example by Reknit.shutdown(). Try again afterwards.",
-                    null);
+            throw new IllegalStateException(
+                    "Store " + name + " is being closed, for example by Reknit.shutdown(). Try again afterwards.");
         }
     }
 }

@@ -1,7 +1,5 @@
-package dev.reknit.runtime.store.internal;
+package dev.reknit.runtime.store.lifecycle;
 
-import dev.reknit.runtime.store.Store;
-import dev.reknit.runtime.store.StoreException;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -12,36 +10,35 @@ import java.util.WeakHashMap;
  * would share it. Thread-safe.
  */
 public final class SoleWriter {
-    private static final Set<Store> TAKEN = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private static final Set<Object> TAKEN =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private SoleWriter() {}
 
     /** A store that forwards to another. */
     public interface Wrapper {
         /** Returns the store within all wrappers. */
-        Store innermost();
+        Object innermost();
     }
 
     /**
      * Acquires the right.
      *
-     * @throws StoreException if the store has a writer
+     * @throws IllegalStateException if the store has a writer
      */
-    public static void acquire(String name, Store store) {
+    public static void acquire(String name, Object store) {
         if (!TAKEN.add(innermost(store))) {
-            throw new StoreException(
-                    "Store " + name + " cannot be opened: " + store + " already has a writer in this process."
-                            + " Bind a store to only one name, in one environment.",
-                    null);
+            throw new IllegalStateException("Store " + name + " cannot be opened: " + store
+                    + " already has a writer in this process." + " Bind a store to only one name, in one environment.");
         }
     }
 
     /** Releases the right. Its holder calls this once. */
-    public static void release(Store store) {
+    public static void release(Object store) {
         TAKEN.remove(innermost(store));
     }
 
-    private static Store innermost(Store store) {
+    private static Object innermost(Object store) {
         return store instanceof Wrapper wrapper ? wrapper.innermost() : store;
     }
 }
