@@ -55,7 +55,6 @@ import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientResponseException;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Runs programs that look into their clients, or that a retry could harm, without the guard and in both modes. */
 @Tag("integration")
@@ -68,13 +67,6 @@ class InvisibleGuardDifferentialTest {
         @RequestLine("PUT")
         @Headers("If-Match: 1")
         String put(String body);
-    }
-
-    record Text(String value) implements BodyInserter<String, ReactiveHttpOutputMessage> {
-        @Override
-        public Mono<Void> insert(ReactiveHttpOutputMessage message, Context context) {
-            return BodyInserters.fromValue(value).insert(message, context);
-        }
     }
 
     private final Map<String, Object> results = new TreeMap<>();
@@ -180,14 +172,11 @@ class InvisibleGuardDifferentialTest {
         ExchangeFilterFunction audience = (request, next) -> next.exchange(ClientRequest.from(request)
                 .body(((FormInserter<String>) request.body()).with("audience", "stock"))
                 .build());
-        ExchangeFilterFunction signing =
-                (request, next) -> header(((Text) request.body()).value()).filter(request, next);
         // The server returns the body from the third request on, which the guard reaches by its retries.
         for (int i = 0; i < (guarded ? 1 : 3); i++) {
             results.put(
                     "form",
                     put(web().filter(audience), server.url("/third/form"), BodyInserters.fromFormData("a", "1")));
-            results.put("own type", put(web().filter(signing), server.url("/third/own"), new Text("v1")));
         }
         AtomicInteger nonces = new AtomicInteger();
         ExchangeFilterFunction nonce = (request, next) -> {
@@ -196,7 +185,7 @@ class InvisibleGuardDifferentialTest {
         };
         put(web().filter(nonce), server.url("/502/nonce"), BodyInserters.fromFormData("a", "1"));
         results.put("nonces sent", server.requests("/502/nonce").size());
-        assertThat(results).containsEntry("form", "oka=1&audience=stock").containsEntry("own type", "okv1");
+        assertThat(results).containsEntry("form", "oka=1&audience=stock");
         assertThat(put(web().filter(audience), server.url("/third/form"), BodyInserters.fromMultipartData("a", "1")))
                 .containsOnlyOnce("audience");
     }
@@ -206,15 +195,14 @@ class InvisibleGuardDifferentialTest {
                 .body((message, inserting) -> request.body().insert(message, inserting))
                 .build());
         results.put("stream", put(web().filter(wrapping), server.url("/502/once"), once()));
+        results.put("streams sent", server.requests("/502/once").size());
         BodyInserter<?, ReactiveHttpOutputMessage> ofFilter = once();
         results.put(
                 "stream of a filter",
                 put(
                         web().filter(edit(request -> request.body(ofFilter))),
-                        server.url("/502/once"),
+                        server.url("/502/filter"),
                         BodyInserters.empty()));
-        results.put("wrapped own type", put(web().filter(wrapping), server.url("/502/once"), new Text("v1")));
-        results.put("streams sent", server.requests("/502/once").size());
 
         InputStream stream = new ByteArrayInputStream(new byte[2 << 20]);
         Resource file = new ByteArrayResource(new byte[2 << 20]) {
@@ -260,8 +248,6 @@ class InvisibleGuardDifferentialTest {
                                                     : next.exchange(request)),
                             down.url(),
                             BodyInserters.fromFormData("a", "1"))));
-            results.put(
-                    "credential in an own type", put(web().filter(balancer(down, up)), down.url(), new Text("secret")));
             assertThat(up.requests()).isZero();
 
             ExchangeFilterFunction tenant =

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Reads what Spring's clients do not expose: their timeouts, their own retries, and the means to abort a request. It
- * also writes the fields in which the guard is out of the application's sight. A field that does not exist reads as null, so an unknown client is merely interrupted.
+ * also writes the fields in which the guard is out of the application's sight. A field that does not exist reads as
+ * null, so an unknown client is merely interrupted.
  */
 public final class ClientInternals {
     /** Apache's classic client has this socket timeout unless the application sets one. */
@@ -38,6 +40,7 @@ public final class ClientInternals {
                     "org.springframework.web.client.DefaultRestClientBuilder requestFactory interceptors",
                     "org.springframework.web.reactive.function.client.DefaultWebClientBuilder connector",
                     "org.springframework.web.reactive.function.client.DefaultWebClient filterFunctions",
+                    REST_TEMPLATE + " interceptingRequestFactory",
                     SPRING + "InterceptingClientHttpRequest requestFactory interceptors",
                     SPRING + "JdkClientHttpRequestFactory readTimeout",
                     SPRING + "SimpleClientHttpRequestFactory readTimeout",
@@ -67,6 +70,10 @@ public final class ClientInternals {
             .map(each -> List.of(each.split(" ", -1)))
             .collect(Collectors.toMap(
                     each -> each.get(0), each -> new CopyOnWriteArraySet<>(each.subList(1, each.size()))));
+
+    /** From Java 26, the JVM warns of a change to a final field, or forbids it. Tests clear this flag. */
+    @SuppressWarnings("FieldCanBeFinal")
+    private static boolean writesFinalFields = Runtime.version().feature() < 26;
 
     private ClientInternals() {}
 
@@ -166,32 +173,32 @@ public final class ClientInternals {
     }
 
     public static @Nullable Object read(@Nullable Object owner, String name) {
-        Field field = owner == null ? null : ReflectionUtils.findField(owner.getClass(), name);
-        if (owner != null && field == null) {
-            reportUnsupported(owner, name);
-        }
+        Field field = owner == null ? null : find(owner, name);
         return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, owner) : null;
     }
 
-    /** Sets a field, which may be final. Returns false if it does not exist, or the JVM forbids the change. */
+    /** Sets a field, and returns whether it exists and is writable. */
     static boolean write(Object owner, String name, Object value) {
-        try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.trySetAccessible();
-            field.set(owner, value);
-            return true;
-        } catch (ReflectiveOperationException impossible) {
-            reportUnsupported(owner, name);
+        Field field = find(owner, name);
+        if (field == null || !isWritable(field)) {
             return false;
         }
+        ReflectionUtils.setField(field, owner, value);
+        return true;
     }
 
-    private static void reportUnsupported(Object owner, String field) {
+    static boolean isWritable(Field field) {
+        return (writesFinalFields || !Modifier.isFinal(field.getModifiers())) && field.trySetAccessible();
+    }
+
+    private static @Nullable Field find(Object owner, String name) {
+        Field field = ReflectionUtils.findField(owner.getClass(), name);
         String type = owner.getClass().getName();
-        Set<String> expected = EXPECTED.get(type);
-        if (expected != null && expected.remove(field)) {
-            Environment.current().publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(type, field));
+        Set<String> expected = field == null ? EXPECTED.get(type) : null;
+        if (expected != null && expected.remove(name)) {
+            Environment.current().publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(type, name));
         }
+        return field;
     }
 
     /** Calls the public method that has a name and the number of parameters; returns null if there is none. */

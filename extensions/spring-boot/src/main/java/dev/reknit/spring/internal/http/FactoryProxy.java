@@ -94,6 +94,6 @@ record FactoryProxy(GuardedRequestFactory guard) implements MethodInterceptor {
         ReflectionUtils.doWithFields(
                 guard.getDelegate().getClass(),
                 field -> field.set(proxy, field.get(guard.getDelegate())),
-                field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+                field -> !Modifier.isStatic(field.getModifiers()) && ClientInternals.isWritable(field));
     }
 }

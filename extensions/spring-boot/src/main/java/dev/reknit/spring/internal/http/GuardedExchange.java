@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
-import org.springframework.http.client.reactive.ClientHttpRequest;
-import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
@@ -42,7 +40,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     private static final String ON_DROPPED = "reactor.onErrorDropped.local";
 
     private static final String DIFFERS = "the filters may not produce the same request on another thread";
-    private static final String READ_ONCE = "the request body may not be readable twice";
+    private static final String READ_ONCE =
+            "the request body may not be readable twice; supply it as a Mono that is, such as Mono.just(bytes)";
 
     /** How long an unwanted body is read to keep its connection, which is closed after that. */
     private static final Duration DRAIN = Duration.ofSeconds(1);
@@ -126,7 +125,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         Pass before = latest;
         Pass pass = new Pass(before);
         latest = pass;
-        if (before != null && body.isSpent()) {
+        if (before != null && (body.isSpent() || before.stream.isUnfinished())) {
             // The body's source had not delivered when the last attempt ended, and may not do so twice.
             pass.withhold(before, READ_ONCE);
         } else {
@@ -153,6 +152,10 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
         private final AtomicInteger sent = new AtomicInteger();
         private final ClientRequest copy;
+        private final FilterStream stream;
+
+        /** The pass whose outcome the caller gets if a filter's stream cannot be read again; null without a stream. */
+        private final @Nullable Pass streamed;
 
         /** The pass before this one, until it is discarded. */
         private volatile @Nullable Pass previous;
@@ -165,21 +168,19 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
 
         private Pass(@Nullable Pass previous) {
             this.previous = previous;
+            streamed = previous == null || previous.stream.started ? previous : previous.streamed;
+            stream = new FilterStream(call, streamed == null ? null : streamed.stream);
             ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
-            if (!request.body().equals(BodyInserters.empty()) && !body.isExposed()) {
-                builder.body(body.forFilters(recording(body), first != null));
+            if (!request.body().equals(BodyInserters.empty())) {
+                PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
+                builder.body(body.forFilters(body.inserter(upload, () -> outcome.complete(upload)), first != null));
             }
             copy = builder.build();
         }
 
-        private BodyInserter<Object, ClientHttpRequest> recording(RecordedBody source) {
-            PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
-            return source.inserter(upload, () -> outcome.complete(upload));
-        }
-
         private void begin() {
             FirstRequest original = first;
-            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.mayBeEdited()));
+            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.isEdited()));
             if (!mayBeWithheld) {
                 discardPrevious();
             }
@@ -219,34 +220,15 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
-            if (body.outdated || (body.mayBeEdited() && !original.hasSameHost(retry))) {
+            if (body.outdated || (body.isEdited() && !original.hasSameHost(retry))) {
                 return ":body";
             }
             Set<String> renewed = call.guard.renewedHeaders();
             return compares ? original.difference(retry, replacesBody, renewed) : original.missing(retry, renewed);
         }
 
-        /** Records an exposed body, and denies retries if a filter sends a body that no recording can reproduce. */
         private ClientRequest withWatchedBody(ClientRequest filtered) {
-            boolean isReplaced = !filtered.body().equals(copy.body());
-            if (filtered.body().equals(BodyInserters.empty()) || (!isReplaced && !body.isExposed())) {
-                return filtered;
-            }
-            ClientRequest.Builder watched = ClientRequest.from(filtered);
-            if (!isReplaced) {
-                return watched.body(recording(body)).build();
-            }
-            RecordedBody replacement = new RecordedBody(filtered.body());
-            if (body.isExposed()) {
-                call.denyRetries(READ_ONCE);
-                return watched.body(recording(replacement)).build();
-            }
-            return watched.body(replacement.inserter(new PublisherWatch(call, 0), () -> {
-                        if (!body.started) { // The stream is the filter's own, and not made of the recorded bytes.
-                            call.denyRetries(READ_ONCE);
-                        }
-                    }))
-                    .build();
+            return filtered.body().equals(copy.body()) ? filtered : stream.watch(filtered, body);
         }
 
         /** Ends the call with the outcome of an earlier pass. */
@@ -274,6 +256,9 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
                 discardPrevious();
                 executed.unclaimed.set(executed.saved);
                 withhold(executed, HttpCall.OWN_CONFLICT);
+            } else if (streamed != null && stream.failed) {
+                streamed.unclaimed.set(streamed.saved);
+                withhold(streamed, READ_ONCE);
             } else {
                 discardPrevious();
                 boolean unused = thrown == null ? answered.complete(true) : answered.completeExceptionally(thrown);
@@ -295,8 +280,10 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             previous = null;
             if (before != null) {
                 if (call.isUncertain(before.attempt)) {
-                    before.save();
                     uncertain = before;
+                }
+                if (before.equals(uncertain) || before.equals(streamed)) {
+                    before.save();
                 }
                 before.discard();
             }

@@ -42,12 +42,9 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
 
     private static final String URI_TEMPLATE = WebClient.class.getName() + ".uriTemplate";
 
-    private static final boolean CAN_INSTALL = install(
-            WebClient.builder()
-                    .exchangeFunction(request -> Mono.empty())
-                    .build()
-                    .get(),
-            0);
+    /** Shows whether this JVM and this version of Spring allow the installation. */
+    private static final WebClient PROBE =
+            WebClient.builder().exchangeFunction(request -> Mono.empty()).build();
 
     /** Guards a builder that is otherwise complete. */
     public static WebClient.Builder guard(WebClient.Builder builder) {
@@ -59,7 +56,7 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
             builder.clientConnector(new ReleasingConnector(netty));
         }
         ClientReport.built("WebClient", () -> clientNanos);
-        return CAN_INSTALL
+        return ClientInternals.write(PROBE, "filterFunctions", LAST) && install(PROBE.get(), 0)
                 ? builder.defaultRequest(request -> install(request, clientNanos))
                 : builder.filters(filters -> surround(filters, clientNanos));
     }

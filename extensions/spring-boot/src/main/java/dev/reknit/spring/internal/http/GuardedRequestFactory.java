@@ -71,16 +71,24 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
                 "this version of RestClient cannot be guarded; upgrade Reknit, or set reknit.http.enabled=false"));
         boolean intercepts = ClientInternals.read(builder, "interceptors") != null;
         ClientReport.built("RestClient", () -> guarded.clientNanos);
-        return builder.requestFactory(guarded).requestInitializer(intercepts ? guarded::precede : GuardedRequest::link);
+        return builder.requestFactory(guarded)
+                .requestInitializer(intercepts ? GuardedRequestFactory::precede : GuardedRequest::link);
     }
 
-    /** Gives a request a list of interceptors of its own, which begins with this object. */
-    void precede(ClientHttpRequest request) {
-        if (ClientInternals.read(request, "interceptors") instanceof List<?> shared) {
-            List<Object> own = new ArrayList<>(shared);
-            own.removeIf(GuardedRequestFactory.class::isInstance);
-            own.add(0, this);
-            ClientInternals.write(request, "interceptors", own);
+    /**
+     * Puts a guard first among the interceptors of a {@code RestClient}, whose {@code mutate()} shows an older copy of
+     * them. Every request takes the lock before it reads the list, so none sees it change.
+     */
+    @SuppressWarnings("unchecked") // The list holds interceptors.
+    static void precede(ClientHttpRequest request) {
+        if (ClientInternals.read(request, "interceptors") instanceof ArrayList<?> interceptors) {
+            synchronized (interceptors) {
+                if ((interceptors.isEmpty() || !(interceptors.get(0) instanceof GuardedRequestFactory))
+                        && ClientInternals.read(request, "requestFactory")
+                                instanceof ClientHttpRequestFactory factory) {
+                    ((List<Object>) interceptors).add(0, of(factory));
+                }
+            }
         }
     }
 

@@ -1,15 +1,20 @@
 package dev.reknit.spring.internal.http;
 
+import java.util.AbstractList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInitializer;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.client.RestTemplate;
 
 /**
  * Guards a {@code RestTemplate}. Applications and load balancers change its interceptors after it is built, so the
- * guard precedes them in each request, and leaves the template's list alone.
+ * guard precedes them in a view of the template's list, which only its request factory has.
  */
 @SuppressWarnings("removal")
 public final class GuardedTemplate implements ClientHttpRequestInitializer {
@@ -18,24 +23,56 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
             "org.springframework.boot.test.web.client.LocalHostUriTemplateHandler",
             "org.springframework.boot.test.http.server.LazyUriBuilderFactory");
 
+    private static final boolean CAN_BUFFER = ClassUtils.hasMethod(RestTemplate.class, "getBufferingPredicate");
+
     private final RestTemplate template;
 
-    private GuardedTemplate(RestTemplate template) {
+    /** Whether the interceptors have run. A {@code RestClient} that copies them then is guarded with any factory. */
+    private final boolean hasIntercepted;
+
+    private GuardedTemplate(RestTemplate template, boolean hasIntercepted) {
         this.template = template;
+        this.hasIntercepted = hasIntercepted;
     }
 
     public static void guard(Object client) {
         RestTemplate template = (RestTemplate) client;
         ClientHttpRequestFactory factory = factory(template);
-        template.setRequestFactory(
-                FactoryProxy.guardOf(factory) != null ? factory : FactoryProxy.of(GuardedRequestFactory.of(factory)));
+        ClientHttpRequestFactory guarded =
+                FactoryProxy.guardOf(factory) != null ? factory : FactoryProxy.of(GuardedRequestFactory.of(factory));
+        template.setRequestFactory(guarded);
+        installView(template, guarded);
         if (!wasGuarded(template)) {
-            template.getClientHttpRequestInitializers().add(new GuardedTemplate(template));
+            template.getClientHttpRequestInitializers().add(new GuardedTemplate(template, false));
             ClientReport.built("RestTemplate", () -> {
                 GuardedRequestFactory guard = FactoryProxy.guardOf(factory(template));
                 return guard != null ? guard.clientNanos : Long.MAX_VALUE;
             });
         }
+    }
+
+    /** Fills the template's cache of its intercepting factory, and returns the interceptors of that factory. */
+    private static List<?> installView(RestTemplate template, ClientHttpRequestFactory guarded) {
+        GuardedRequestFactory guard = GuardedRequestFactory.of(guarded);
+        List<ClientHttpRequestInterceptor> view = new AbstractList<>() {
+            @Override
+            public ClientHttpRequestInterceptor get(int index) {
+                return index == 0 ? guard : template.getInterceptors().get(index - 1);
+            }
+
+            @Override
+            public int size() {
+                return template.getInterceptors().size() + 1;
+            }
+        };
+        ClientHttpRequestFactory intercepting = CAN_BUFFER
+                ? new InterceptingClientHttpRequestFactory(guarded, view, (uri, method) -> {
+                    var buffers = template.getBufferingPredicate();
+                    return buffers != null && buffers.test(uri, method);
+                })
+                : new InterceptingClientHttpRequestFactory(guarded, view);
+        ClientInternals.write(template, "interceptingRequestFactory", intercepting);
+        return view;
     }
 
     /** Returns whether a template has been guarded, even if its request factory has been replaced since. */
@@ -55,13 +92,20 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
     @Override
     public void initialize(ClientHttpRequest request) {
         GuardedRequest.link(request);
-        // A RestClient that is made from the template has this initializer too, but may have another factory.
-        GuardedRequestFactory guard = FactoryProxy.guardOf(ClientInternals.read(request, "requestFactory"));
         if (FactoryProxy.guardOf(factory(template)) == null
                 || OF_TESTS.contains(template.getUriTemplateHandler().getClass().getName())) {
             request.getAttributes().put(HttpCall.ATTEMPT, false);
-        } else if (guard != null) {
-            guard.precede(request);
+            return;
+        }
+        if (ClientInternals.read(request, "interceptors") == template.getInterceptors()) {
+            // Setting the guarded factory once more has emptied the cache.
+            ClientInternals.write(request, "interceptors", installView(template, factory(template)));
+        } else if (hasIntercepted || FactoryProxy.guardOf(ClientInternals.read(request, "requestFactory")) != null) {
+            GuardedRequestFactory.precede(request); // A RestClient inherits the initializers of its template.
+        }
+        if (!hasIntercepted && !template.getInterceptors().isEmpty()) {
+            Collections.replaceAll(
+                    template.getClientHttpRequestInitializers(), this, new GuardedTemplate(template, true));
         }
     }
 }

@@ -22,8 +22,7 @@ import reactor.core.publisher.Mono;
  * retries send the bytes that the first attempt has recorded. Only a single, small buffer is recorded; any other body
  * is an upload.
  *
- * <p>The filters get a recording inserter, so that one that wraps the body works on the same bytes in a retry. An
- * inserter of a type of the application is <i>exposed</i> instead: filters may cast it, so it is recorded after them.
+ * <p>The filters get a recording inserter, so that one that wraps the body works on the same bytes in a retry.
  */
 final class RecordedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> source;
@@ -52,16 +51,9 @@ final class RecordedBody {
         return started && recording == null;
     }
 
-    /** Returns whether filters may have changed the source itself, for example to add a credential. */
-    boolean mayBeEdited() {
-        return !additions.isEmpty() || isExposed();
-    }
-
-    boolean isExposed() {
-        Class<?> type = source.getClass();
-        boolean hasNoOwnType = (type.isSynthetic() || type.isAnonymousClass())
-                && List.of(type.getInterfaces()).equals(List.of(BodyInserter.class));
-        return !hasNoOwnType && type.getNestHost() != BodyInserters.class;
+    /** Returns whether filters have added to the form, for example a credential. */
+    boolean isEdited() {
+        return !additions.isEmpty();
     }
 
     /** Gives an inserter the interfaces of the source, if that is a form to which filters can add fields. */
