@@ -417,7 +417,7 @@ class ArchitectureTest {
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state.wrappers", Set.of());
         arrows.put("state.fields", Set.of(""));
-        arrows.put("state.keys", Set.of());
+        arrows.put("state.keys", Set.of("state.fields"));
         arrows.put("state", Set.of("", "event", "state.fields", "state.keys", "state.wrappers", "time"));
         arrows.put("state.collections", Set.of("state", "state.keys", "state.wrappers"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));

@@ -3,8 +3,7 @@ package dev.reknit.weaver.report;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a field is rolled back when a checkpointed call fails, judging by its class, its declared type, and the
- * objects that its class creates for it.
+ * How a field is rolled back when a checkpointed call fails, judging by its class and its declared type.
  *
  * @param reason why the field is copied (with the remedy), is unsupported, or is tracked although it is not private;
  *     otherwise null

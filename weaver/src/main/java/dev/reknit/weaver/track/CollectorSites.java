@@ -43,7 +43,7 @@ final class CollectorSites extends ClassVisitor {
     }
 
     /** Returns whether a call creates a collector that chooses its collection. With a supplier, the caller chooses. */
-    static boolean isSite(String owner, String name, String descriptor) {
+    private static boolean isSite(String owner, String name, String descriptor) {
         return owner.equals("java/util/stream/Collectors")
                 && FACTORIES.contains(name)
                 && !descriptor.contains("Supplier");

@@ -45,15 +45,13 @@ final class TrackingExplanations {
         TrackedClass tracked = nest == null ? null : nest.find(type.name());
         if (tracked != null) {
             return account.ofTracked(
-                    type,
-                    tracked.copied().stream().map(FieldModel::name).collect(Collectors.toSet()),
-                    nest != null && !nest.saved().isEmpty());
+                    type, tracked.copied().stream().map(FieldModel::name).collect(Collectors.toSet()));
         }
         // A class that was tracked earlier lists its copied fields in a constant.
         Optional<FieldModel> copied = type.isWoven() ? type.field(Marks.COPIED) : Optional.empty();
         if (copied.isPresent()) {
             return account.ofTracked(
-                    type, Set.of(String.valueOf(copied.get().constant()).split(",")), /* isSaved= */ false);
+                    type, Set.of(String.valueOf(copied.get().constant()).split(",")));
         }
         return checkpointed ? account.ofCopied(type, whyNotTracked(type)) : List.of();
     }

@@ -95,16 +95,16 @@ final class AliasSearch {
         }
     }
 
-    /** Notes an operand, or the class of a static method. Returns whether it is skipped, like all further ones of its class. */
-    boolean add(Object operand) {
+    /** Notes an operand, or the class of a static method. */
+    void add(Object operand) {
         if (operand instanceof String || isExhausted()) {
-            return true;
+            return;
         }
         int ofClass = 0;
         for (int i = operands.size() - 1; i >= 0; i--) {
             Object each = operands.get(i);
             if (each == operand) {
-                return false;
+                return;
             }
             ofClass += each.getClass() == operand.getClass() ? 1 : 0;
         }
@@ -113,7 +113,7 @@ final class AliasSearch {
                 && !operand.getClass().isHidden()) {
             if (extraOperands == 0) {
                 hasSkipped = true;
-                return true;
+                return;
             }
             extraOperands--;
         }
@@ -121,7 +121,6 @@ final class AliasSearch {
             Set<Object> unused = reached();
         }
         operands.add(operand);
-        return false;
     }
 
     /** Searches from the operands that were added since the last search, and returns the results of all searches. */
@@ -145,7 +144,6 @@ final class AliasSearch {
             UndoLog.resume(paused);
         }
         operands.clear();
-        uses.endQuiet();
         return found;
     }
 

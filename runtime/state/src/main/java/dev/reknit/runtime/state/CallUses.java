@@ -13,6 +13,7 @@ import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,25 +71,12 @@ final class CallUses {
     private final UndoLog log;
     private final List<Window> windows = new ArrayList<>(0);
     private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
-    private @Nullable WatchedGroups groups;
     private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
 
     /** Null until a view is watched. */
     @Nullable
     WatchedViews views;
-
-    /** A bit for the hash code of each class that has a watched instance. Most other objects then need no lookup. */
-    private long watchedClasses;
-
-    /** An opaque class whose further receivers need not be noted, until the call reads or watches an object; or null. */
-    private @Nullable Class<?> quietClass;
-
-    /** The same for further static methods of a class. */
-    private @Nullable Class<?> quietOwner;
-
-    /** The hash code of the last class that could have become the quiet one. */
-    private int lastQuietHash;
 
     /** The number of watched objects that {@link #openBehind} and {@link #openAll} have examined. */
     private long scanWork;
@@ -142,10 +130,10 @@ final class CallUses {
             watched = fitting;
             isOversized = false;
         }
-        activate();
+        isActive = true;
         UndoLog paused = UndoLog.pause();
         try {
-            snapshot.forEachCopy(copy -> watch(copy, snapshot.root(), onlyFields));
+            snapshot.forEachCopy(copy -> watch(copy, onlyFields));
         } finally {
             UndoLog.resume(paused);
         }
@@ -156,7 +144,7 @@ final class CallUses {
         }
     }
 
-    private void watch(List<Saved<?, ?>> copy, @Nullable Object root, boolean onlyFields) {
+    private void watch(List<Saved<?, ?>> copy, boolean onlyFields) {
         Object object = copy.get(0).object();
         int traits = ThreadTraits.bitsOf(object.getClass());
         WatchedObject known = watched.get(object);
@@ -165,15 +153,13 @@ final class CallUses {
         } else if (onlyFields
                 ? has(traits, TRACKED) || object.getClass().isArray()
                 : !has(traits, TRACKED_COLLECTION)) {
-            WatchedObject created = new WatchedObject(copy, root);
-            watchedClasses |= bitOf(object);
+            WatchedObject created = new WatchedObject(copy);
             watched.put(object, created);
             if (has(traits, VIEW)) {
                 views = views == null ? new WatchedViews() : views;
                 views.add(created);
             }
             if (created.map != null) {
-                watchedClasses |= bitOf(created.map);
                 watched.putIfAbsent(created.map, created);
             }
         }
@@ -181,15 +167,7 @@ final class CallUses {
 
     @Nullable
     WatchedObject find(@Nullable Object object) {
-        return object != null && mayBeWatched(object) ? watched.get(object) : null;
-    }
-
-    private boolean mayBeWatched(Object object) {
-        return watchedClasses != 0 && (watchedClasses & bitOf(object)) != 0;
-    }
-
-    private static long bitOf(Object object) {
-        return 1L << (object.getClass().hashCode() % Long.SIZE);
+        return watched.isEmpty() ? null : watched.get(object);
     }
 
     /** Notes that an object is read. Only woven code reads a field, but a collection may hand it to opaque code. */
@@ -204,7 +182,6 @@ final class CallUses {
             }
             found.isRead = true;
             aliases.read(found);
-            endQuiet();
             // Some of the reading methods of these classes change a position or an order.
             boolean readingWrites = object instanceof Buffer
                     || object instanceof LinkedHashMap
@@ -223,65 +200,31 @@ final class CallUses {
         if (found != null) {
             found.isRead = true;
             aliases.readWithoutBarrier(found);
-            endQuiet();
         }
     }
 
     void activate() {
         isActive = true;
-        endQuiet();
     }
 
     // ---- barriers
 
     int calling(@Nullable Object callee) {
         int token = token();
-        if (callee == null) {
-            reportsArguments = true;
-        } else if (callee.getClass() == quietClass || callee == quietOwner) {
-            reportsArguments = true;
-            isInOpaque = true;
-        } else if (callee instanceof Class<?> named) {
-            callingStatic(named);
-        } else {
-            callingOn(callee);
-        }
-        return token;
-    }
-
-    private void callingStatic(Class<?> type) {
-        reportsArguments = has(ThreadTraits.bitsOf(type), OPAQUE);
-        isInOpaque |= reportsArguments;
-        if (reportsArguments && isActive) {
-            aliases.add(type);
-        }
-        if (reportsArguments && quietOwner == null) {
-            quietOwner = type;
-        }
-    }
-
-    private void callingOn(Object callee) {
-        int traits = ThreadTraits.bitsOf(callee.getClass());
+        Class<?> type = callee instanceof Class<?> named ? named : callee == null ? Object.class : callee.getClass();
+        int traits = ThreadTraits.bitsOf(type);
         reportsArguments = has(traits, OPAQUE);
-        if (reportsArguments) {
+        if (callee != null && reportsArguments) {
             isInOpaque = true;
-            boolean isSaturated = expose(callee, traits);
-            if (isActive && has(traits, JDK) && runsHiddenCode(callee)) {
+            int ofOperand = callee == type ? 0 : traits; // A static method receives no instance of its class.
+            expose(callee, ofOperand);
+            if (isActive && has(ofOperand, JDK) && runsHiddenCode(callee)) {
                 openAll();
-            } else if (!isActive || (isSaturated && traits == OPAQUE && !mayBeWatched(callee))) {
-                noteQuiet(callee.getClass());
             }
-        } else if (isActive && find(callee) != null && hasJdkContents(callee)) {
+        } else if (isActive && callee != null && find(callee) != null && hasJdkContents(callee)) {
             expose(callee, traits);
         }
-    }
-
-    /** Waits for a second call in a row, since storing a reference costs more than it saves if classes alternate. */
-    private void noteQuiet(Class<?> type) {
-        if (lastQuietHash == type.hashCode()) {
-            quietClass = type;
-        }
-        lastQuietHash = type.hashCode();
+        return token;
     }
 
     /** Returns whether an object of the JDK calls functions or listeners that no search can read. */
@@ -357,11 +300,11 @@ final class CallUses {
         }
     }
 
-    /** Hands an object to opaque code. Returns whether the alias search takes no further object of its class. */
-    private boolean expose(Object object, int traits) {
+    /** Hands an object to opaque code. */
+    private void expose(Object object, int traits) {
         hasPassedWoven |= has(traits, TRACKED);
         if (!isActive) {
-            return false;
+            return;
         }
         WatchedObject found = find(object);
         if (found != null) {
@@ -373,15 +316,7 @@ final class CallUses {
         if (mayBeView(traits, found)) {
             openBehind(object);
         }
-        return aliases.add(object);
-    }
-
-    /** Called when the alias search may take an operand that it has not needed so far. */
-    void endQuiet() {
-        if (quietClass != null || quietOwner != null) { // With G1, even a store of null has a barrier.
-            quietClass = null;
-            quietOwner = null;
-        }
+        aliases.add(object);
     }
 
     /** A meter that runs a function has its window open for long, so its changes are never taken for the call's. */
@@ -505,44 +440,22 @@ final class CallUses {
     }
 
     private void openGroup(WatchedObject root) {
-        if (root.isGroupOpen || root.isSettled || (root.isInOtherGroup && trySettle(root))) {
+        if (root.isGroupOpen) {
             return;
         }
         root.isGroupOpen = true;
+        List<WatchedSlot> slots = new ArrayList<>();
         long size = 0;
         root.group = groupOf(root);
         for (WatchedObject each : root.group) {
-            size += each.allSlots(++clock).get(0).last.size();
-            each.isInOtherGroup |= each != root;
+            slots.addAll(each.allSlots(++clock));
+
+            size += each.slots.get(0).last.size();
         }
-        List<WatchedSlot> slots = groups().slotsOf(root.group);
         open(slots);
         if (charge(root, size)) {
             windows.add(new Window(slots, "", root, null));
         }
-    }
-
-    /**
-     * Ends the windows on a graph that {@link #writtenUnseen} will report whole, whatever they find. So a walk over
-     * linked objects does not compare the graph for each of them. Returns whether that includes the given object.
-     */
-    private boolean trySettle(WatchedObject member) {
-        WatchedObject read = member.isRead ? member : find(member.snapshotRoot);
-        if (!aliases.isIncomplete() || read == null || !read.isRead || read.isSettleTried) {
-            return false;
-        }
-        read.isSettleTried = true;
-        List<WatchedObject> group = groupOf(read);
-        if (!hasConcurrent(group)) {
-            read.group = group;
-            open(groups().slotsOf(group));
-            group.forEach(each -> each.isSettled = true);
-        }
-        return member.isSettled;
-    }
-
-    private static boolean hasConcurrent(List<WatchedObject> group) {
-        return group.stream().anyMatch(each -> each.traits.isConcurrent());
     }
 
     private void pin(WatchedObject root) {
@@ -558,12 +471,18 @@ final class CallUses {
 
     /** Returns an object and the watched objects that it leads to. */
     List<WatchedObject> groupOf(WatchedObject root) {
-        return groups().of(root);
-    }
-
-    private WatchedGroups groups() {
-        groups = groups == null ? new WatchedGroups(this) : groups;
-        return groups;
+        List<WatchedObject> group = new ArrayList<>(root.group == null ? List.of(root) : root.group);
+        Set<WatchedObject> seen = new HashSet<>(group);
+        Codec.References adding = Codec.References.to(target -> {
+            WatchedObject found = find(target);
+            if (found != null && seen.add(found)) {
+                group.add(found);
+            }
+        });
+        for (int i = 0; i < group.size(); i++) {
+            group.get(i).slots.forEach(each -> each.last.references(adding));
+        }
+        return group;
     }
 
     private void open(List<WatchedSlot> slots) {
@@ -627,7 +546,7 @@ final class CallUses {
 
     /** Notes that a collection hands out a view whose writes it cannot log. */
     void viewRequested() {
-        activate();
+        isActive = true;
         hasWrittenView |= isInOpaque || !log.scopes().innermost().hasUseBarriers();
     }
 
@@ -644,10 +563,10 @@ final class CallUses {
         for (WatchedObject each : watched.values()) {
             // A mapper may fill the plain objects of a woven one by reflection. In doubt, only concurrent data stays.
             boolean isInDoubt = (each.isRead && aliases.isIncomplete()) || (hasPassedWoven && each.isRoot);
-            boolean isUnwatched = (isBlind && each.isRead) || (each.isSettled && each.isSettleTried);
+            boolean isUnwatched = isBlind && each.isRead;
             if ((isUnwatched || isInDoubt) && !reached.contains(each.object)) {
                 List<WatchedObject> group = groupOf(each);
-                if (isUnwatched || !hasConcurrent(group)) {
+                if (isUnwatched || group.stream().noneMatch(member -> member.traits.isConcurrent())) {
                     group.forEach(member -> reached.add(member.object));
                 }
             }
@@ -681,14 +600,11 @@ final class CallUses {
         hasPassedWoven = false;
         hasWrittenView = false;
         aliases.clear();
-        endQuiet();
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             scanWork = 0;
             windows.clear();
             views = null;
-            groups = null;
-            watchedClasses = 0;
             isOversized |= watched.size() > SMALL;
             watched.clear();
         }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Takes the locks of a failed call's {@linkplain LockSections sections} again for its rollback. It never waits for one
  * of them while it holds another. If the owner of a lock waits for this thread, the rollback runs without that lock.
  *
- * <p>A wait for a monitor cannot be abandoned, and the application's locks do not reveal their owner. So a {@link LockProbe}
- * waits for such a lock first, and the JVM reports the thread that blocks the probe.
+ * <p>A wait for a monitor cannot be abandoned, and the application's locks do not reveal their owner. So a <i>probe</i>
+ * thread waits for such a lock first, and the JVM reports the thread that blocks the probe.
  */
 final class RollbackLocks {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -114,25 +114,44 @@ final class RollbackLocks {
             }
             return;
         }
-        LockProbe probe = new LockProbe(lock);
+        Thread probe = probe(lock);
         Attempt lockingOrProbing = () -> {
             boolean isLocked = locking.succeeds();
-            if (!isLocked) {
+            if (!isLocked && probe.getState() == Thread.State.NEW) {
                 probe.start();
             }
             return isLocked;
         };
-        if (await(lock, probe::thread, lockingOrProbing, began) == Outcome.DEADLOCKED) {
+        if (await(lock, () -> probe, lockingOrProbing, began) == Outcome.DEADLOCKED) {
             wanted.remove(lock);
         }
     }
 
     /** Returns whether a monitor has become free. */
     private boolean awaitRelease(Object monitor, long began) {
-        LockProbe probe = new LockProbe(monitor);
+        Thread probe = probe(monitor);
         probe.start();
-        return await(monitor, probe::thread, () -> probe.awaitPassage(CHECK_INTERVAL_MILLIS), began)
-                == Outcome.SUCCEEDED;
+        Attempt joining = () -> {
+            probe.join(CHECK_INTERVAL_MILLIS);
+            return !probe.isAlive();
+        };
+        return await(monitor, () -> probe, joining, began) == Outcome.SUCCEEDED;
+    }
+
+    private static Thread probe(Object lock) {
+        Runnable passing = () -> {
+            if (lock instanceof Lock explicit) {
+                explicit.lock();
+                explicit.unlock();
+            } else {
+                synchronized (lock) {
+                    Thread.onSpinWait();
+                }
+            }
+        };
+        Thread probe = new Thread(null, passing, "reknit-lock-probe", 0, /* inheritThreadLocals= */ false);
+        probe.setDaemon(true);
+        return probe;
     }
 
     private Outcome await(Object lock, Supplier<@Nullable Thread> awaited, Attempt attempt, long began) {

@@ -60,23 +60,7 @@ final class WatchedObject {
 
     boolean isGroupOpen;
 
-    /** Whether the window of another object has covered this one. */
-    boolean isInOtherGroup;
-
-    /** Whether opaque code needs no further window on this object, since a rollback restores it in any case. */
-    boolean isSettled;
-
-    /** Whether the group of this object has been examined for that. */
-    boolean isSettleTried;
-
-    /** The last traversal of {@link WatchedGroups} that has found this object. */
-    long traversal;
-
-    /** The object at which the first copy of this one has begun. */
-    final @Nullable Object snapshotRoot;
-
-    WatchedObject(List<Saved<?, ?>> copy, @Nullable Object snapshotRoot) {
-        this.snapshotRoot = snapshotRoot;
+    WatchedObject(List<Saved<?, ?>> copy) {
         object = copy.get(0).object();
         traits = ThreadTraits.of(object.getClass());
         map = traits.isConcurrent() && !(object instanceof Number) ? CacheCodec.mapOf(object) : null;

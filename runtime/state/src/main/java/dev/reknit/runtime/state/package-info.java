@@ -51,9 +51,9 @@
  *   <li>Mutable keys: {@code TableLog}, {@code TableChange}, {@code TableChanges}, {@code TableDraft}.
  *   <li>Other threads' writes to tracked state: {@code Separation}, {@code LockSections}, {@code WriteHistory},
  *       {@code LoggedWrite}, {@code LaterWrites}, {@code LastWrites}, {@code FieldWriters}, {@code ElementWrites},
- *       {@code RollbackLocks}, {@code LockProbe}.
+ *       {@code RollbackLocks}.
  *   <li>Their writes to copied state: {@code UseLog}, {@code CallUses}, {@code ThreadTraits},
- *       {@code WatchedObject}, {@code WatchedSlot}, {@code WatchedGroups}, {@code WatchedViews}, {@code AliasSearch},
+ *       {@code WatchedObject}, {@code WatchedSlot}, {@code WatchedViews}, {@code AliasSearch},
  *       {@code CopySeparation}, {@code Reverts}, {@code CacheCodec}.
  *   <li>Write barriers: {@code Tracked}, {@code TrackedCollection}, {@code TrackedFields}, {@code ArrayLog},
  *       {@code ArrayMarks}, {@code OpenFieldLog}, {@code StoredViews}, {@code SynchronizedViews}.

@@ -54,6 +54,24 @@ class ChangedKeysTest {
     }
 
     @Test
+    void keyChangedByAFieldThatIsNotState_isFoundAfterARollback() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Badges", "badges"))
+                .containsExactly("true", "true", "true", "true");
+    }
+
+    @Test
+    void counterLinkedAfterALongWalk_keepsTheWritesOfAnotherThread() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.LateLink", "link"))
+                .containsExactly(
+                        "other's visit, 30: 1 30",
+                        "other's visit, 200: 1 200",
+                        "other's branch, 30: 0 31",
+                        "other's branch, 200: 0 201",
+                        "own visit, 30: 0 30",
+                        "own visit, 200: 0 200");
+    }
+
+    @Test
     void writeOfAnotherThread_staysOrIsReported() throws Exception {
         assertThat(application.run(Setup.PLUGIN, "com.acme.Beside", "beside"))
                 .containsExactly(

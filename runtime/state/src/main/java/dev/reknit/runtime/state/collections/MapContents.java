@@ -165,6 +165,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 } else if (untracked && mutableKeys != null) {
                     UseLog.noteInserted(mutableKeys, key);
                 }
+                if (mutableKeys != null) {
+                    mutableKeys.noteKey(key);
+                }
             }
         }
         if (!hasHadKeys) {

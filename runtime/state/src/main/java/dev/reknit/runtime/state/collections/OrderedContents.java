@@ -112,6 +112,9 @@ abstract class OrderedContents<K> extends SpliceSource {
         } else if (mutableKeys != null) {
             UseLog.noteInserted(mutableKeys, key);
         }
+        if (mutableKeys != null) {
+            mutableKeys.noteKey(key);
+        }
         if (unstable || key == null || key.getClass() == lastStableKeyClass) {
             return; // The key cannot change any flag.
         }

@@ -1,14 +1,45 @@
 package dev.reknit.runtime.state.keys;
 
+import dev.reknit.runtime.state.fields.DeclaredField;
+import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /** A tracked map or set whose keys are tracked objects that may change. Its methods log nothing. */
 public abstract class KeyedTable {
-    /** Whether a key or value has been inserted that a call must copy. */
+    private static final ClassValue<Boolean> HAS_EXCLUDED_FIELD = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            if (type.getClassLoader() == null) {
+                return false;
+            }
+            try {
+                for (Field each : type.getDeclaredFields()) {
+                    if (DeclaredField.role(each).isLeftToApplication()) {
+                        return true;
+                    }
+                }
+            } catch (LinkageError missing) {
+                return true;
+            }
+            return get(type.getSuperclass());
+        }
+    };
+
+    /** Whether a key or value has been inserted that can change without an entry in the undo log. */
     public boolean holdsUntracked;
 
     /** Creates the instance for a collection that has had no keys so far. */
     protected KeyedTable() {}
+
+    /**
+     * Notes a key that is inserted. Its hash code may depend on a field that is not state, and that a rollback leaves
+     * changed. Only a table that was copied is rehashed then.
+     */
+    public final void noteKey(@Nullable Object key) {
+        if (key != null && HAS_EXCLUDED_FIELD.get(key.getClass())) {
+            holdsUntracked = true;
+        }
+    }
 
     /** Returns the map or set. */
     public abstract Object collection();

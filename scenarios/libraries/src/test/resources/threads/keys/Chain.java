@@ -1,0 +1,35 @@
+package org.library;
+
+import java.util.*;
+import java.util.concurrent.atomic.*;
+
+/** Unwoven objects that refer to their parent, which has no thread-safe member until it is given a counter. */
+public class Chain {
+    private final List<Branch> branches = new ArrayList<>();
+    private AtomicInteger visits;
+
+    public static class Branch {
+        private Chain chain;
+        private int sales;
+
+        public int sales() {
+            synchronized (chain) { return sales; }
+        }
+
+        public void visit() { chain.visits.incrementAndGet(); }
+    }
+
+    public Chain(int size) {
+        while (branches.size() < size) open();
+    }
+
+    public void open() {
+        Branch opened = new Branch();
+        opened.chain = this;
+        synchronized (this) { branches.add(opened); }
+    }
+
+    public List<Branch> branches() { return branches; }
+
+    public void countWith(AtomicInteger counter) { visits = counter; }
+}
