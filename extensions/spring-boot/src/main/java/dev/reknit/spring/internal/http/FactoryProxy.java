@@ -10,7 +10,6 @@ import org.springframework.cglib.proxy.Enhancer;
 import org.springframework.cglib.proxy.Factory;
 import org.springframework.cglib.proxy.MethodInterceptor;
 import org.springframework.cglib.proxy.MethodProxy;
-import org.springframework.core.NativeDetector;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.AbstractClientHttpRequestFactoryWrapper;
 import org.springframework.http.client.ClientHttpRequest;
@@ -28,12 +27,8 @@ record FactoryProxy(GuardedRequestFactory guard) implements MethodInterceptor {
     static ClientHttpRequestFactory of(GuardedRequestFactory guard) {
         Class<?> type = guard.getDelegate().getClass();
         try {
-            if (Modifier.isFinal(type.getModifiers())
-                    || NativeDetector.inNativeImage()
-                    || hasFinalMethod(type)
-                    || ClassUtils.getMethod(type, "createRequest", URI.class, HttpMethod.class)
-                                    .getReturnType()
-                            != ClientHttpRequest.class) {
+            Method create = ClassUtils.getMethod(type, "createRequest", URI.class, HttpMethod.class);
+            if (hasFinalMethod(type) || create.getReturnType() != ClientHttpRequest.class) {
                 return guard;
             }
             Enhancer enhancer = new Enhancer();
@@ -45,8 +40,8 @@ record FactoryProxy(GuardedRequestFactory guard) implements MethodInterceptor {
             proxy.setCallback(0, handler);
             handler.copyFieldsTo(proxy);
             return (ClientHttpRequestFactory) proxy;
-        } catch (RuntimeException | LinkageError inaccessible) {
-            return guard;
+        } catch (RuntimeException | LinkageError refused) {
+            return guard; // The class is final or inaccessible, or this is a native image.
         }
     }
 

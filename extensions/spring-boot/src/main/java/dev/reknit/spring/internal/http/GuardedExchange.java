@@ -19,6 +19,7 @@ import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 import org.springframework.web.reactive.function.client.support.ClientResponseWrapper;
 import reactor.core.publisher.Mono;
@@ -38,6 +39,7 @@ import reactor.util.context.ContextView;
  */
 final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>> {
     private static final String ON_DROPPED = "reactor.onErrorDropped.local";
+    private static final String URI_TEMPLATE = WebClient.class.getName() + ".uriTemplate";
 
     private static final String DIFFERS = "the filters may not produce the same request on another thread";
     private static final String READ_ONCE =
@@ -61,7 +63,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     private volatile boolean ended;
 
     GuardedExchange(HttpCall call, ClientRequest request, ExchangeFunction next, ContextView context) {
-        super(call);
+        super(call, () -> HttpCall.templatePath(request.attributes().get(URI_TEMPLATE)));
         this.request = request;
         this.next = next;
         this.context = context;
@@ -197,15 +199,16 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         /** Sends a request that has passed all filters, unless it is a retry that may be for another tenant. */
-        Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction client) {
-            if (sent.getAndIncrement() > 0) {
-                return client.exchange(withWatchedBody(filtered));
-            }
+        Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction connector) {
             boolean replacesBody = !filtered.body().equals(copy.body());
+            ExchangeFunction client = replacesBody ? each -> connector.exchange(stream.watch(each, body)) : connector;
+            if (sent.getAndIncrement() > 0) {
+                return client.exchange(filtered);
+            }
             FirstRequest original = first;
             if (original == null) {
                 first = new FirstRequest(filtered, replacesBody);
-                return client.exchange(withWatchedBody(filtered));
+                return client.exchange(filtered);
             }
             ClientRequest retry = original.complete(filtered, call.guard.renewedHeaders());
             Pass before = previous;
@@ -216,7 +219,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
                 return Mono.never(); // A filter could answer an error with yet another request.
             }
             discardPrevious();
-            return client.exchange(withWatchedBody(retry));
+            return client.exchange(retry);
         }
 
         private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
@@ -227,15 +230,12 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             return compares ? original.difference(retry, replacesBody, renewed) : original.missing(retry, renewed);
         }
 
-        private ClientRequest withWatchedBody(ClientRequest filtered) {
-            return filtered.body().equals(copy.body()) ? filtered : stream.watch(filtered, body);
-        }
-
         /** Ends the call with the outcome of an earlier pass. */
         private void withhold(Pass before, String reason) {
             call.denyRetries(reason);
             latest = before;
             before.attempt.restore();
+            before.unclaimed.compareAndSet(null, before.saved);
             discard();
             report(before.judged);
         }
@@ -254,10 +254,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
                 withhold(before, DIFFERS); // A filter has failed or answered by itself, perhaps for lack of the tenant.
             } else if (executed != null && HttpCall.failsPrecondition(attempt, seen)) {
                 discardPrevious();
-                executed.unclaimed.set(executed.saved);
                 withhold(executed, HttpCall.OWN_CONFLICT);
             } else if (streamed != null && stream.failed) {
-                streamed.unclaimed.set(streamed.saved);
                 withhold(streamed, READ_ONCE);
             } else {
                 discardPrevious();

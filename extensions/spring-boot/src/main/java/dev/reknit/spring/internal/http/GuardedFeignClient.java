@@ -80,13 +80,8 @@ public record GuardedFeignClient(Client client) implements Client {
     public Response execute(Request request, Options options) throws IOException {
         int read = options.readTimeoutMillis() == DEFAULTS.readTimeoutMillis() ? 0 : options.readTimeoutMillis();
         Payload payload = request.length() > ServerGuard.MAX_SMALL_BYTES ? Payload.LARGE : Payload.SMALL;
-        HttpCall call = HttpServers.call(
-                request.httpMethod().name(),
-                request.url(),
-                () -> declaredPath(request),
-                null,
-                payload,
-                MILLISECONDS.toNanos(read));
+        HttpCall call =
+                HttpServers.call(request.httpMethod().name(), request.url(), null, payload, MILLISECONDS.toNanos(read));
         if (call == null) {
             return client.execute(request, options);
         }
@@ -108,6 +103,7 @@ public record GuardedFeignClient(Client client) implements Client {
                         return response;
                     },
                     GuardedFeignClient::copy,
+                    () -> declaredPath(request),
                     cause -> new IOException(cause.getMessage(), cause));
         } catch (IOException failure) {
             boolean byGuard = limited.readTimeoutMillis() != options.readTimeoutMillis()

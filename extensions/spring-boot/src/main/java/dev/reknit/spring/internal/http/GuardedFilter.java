@@ -40,8 +40,6 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
             "org.springframework.cloud.client.loadbalancer.reactive.DeferringLoadBalancerExchangeFilterFunction",
             "org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchangeFilterFunction");
 
-    private static final String URI_TEMPLATE = WebClient.class.getName() + ".uriTemplate";
-
     /** Shows whether this JVM and this version of Spring allow the installation. */
     private static final WebClient PROBE =
             WebClient.builder().exchangeFunction(request -> Mono.empty()).build();
@@ -112,12 +110,7 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
         return Mono.deferContextual(context -> {
             Object declared = request.attributes().get(ReknitHttp.IDEMPOTENT);
             HttpCall call = HttpServers.call(
-                    request.method().name(),
-                    request.url().toString(),
-                    () -> HttpCall.templatePath(request.attributes().get(URI_TEMPLATE)),
-                    declared,
-                    Payload.SMALL,
-                    clientNanos);
+                    request.method().name(), request.url().toString(), declared, Payload.SMALL, clientNanos);
             return call == null ? rest.exchange(request) : new GuardedExchange(call, request, rest, context).start();
         });
     }

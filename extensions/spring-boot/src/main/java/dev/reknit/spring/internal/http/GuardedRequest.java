@@ -88,7 +88,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         try (SpooledBody spool = new SpooledBody()) {
             Payload payload = payload(spool);
             HttpCall call = payload == Payload.SMALL ? small : factory.call(this, payload);
-            return call == null ? write(create(), body).execute() : GuardedRequestFactory.make(call, this::send);
+            return call == null ? write(create(), body).execute() : GuardedRequestFactory.make(call, this, this::send);
         }
     }
 

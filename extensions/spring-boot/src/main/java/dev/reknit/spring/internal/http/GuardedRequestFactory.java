@@ -108,7 +108,7 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
         }
         ClientHttpRequestExecution rest = repeatable(execution);
         Map<String, List<String>> headers = copy(request.getHeaders());
-        return make(call, attempt -> {
+        return make(call, request, attempt -> {
             if (request.getAttributes().put(HttpCall.ATTEMPT, attempt) != null) {
                 // The interceptors would otherwise add their headers once more.
                 request.getHeaders().clear();
@@ -146,12 +146,7 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
         }
         Object declared = request.getAttributes().get(ReknitHttp.IDEMPOTENT);
         return HttpServers.call(
-                request.getMethod().name(),
-                request.getURI().toString(),
-                () -> uriTemplate(request),
-                declared,
-                payload,
-                clientNanos);
+                request.getMethod().name(), request.getURI().toString(), declared, payload, clientNanos);
     }
 
     /** A {@code RestTemplate} passes the template only to its observation, which is current in every registry. */
@@ -166,9 +161,14 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
                         : request.getAttributes().get(URI_TEMPLATE));
     }
 
-    static ClientHttpResponse make(HttpCall call, HttpCall.Sender<ClientHttpResponse> sender) throws IOException {
-        return call.make(sender, SavedResponse::of, cause -> (ResourceAccessException) new ResourceAccessException(
-                        "I/O error on " + call.method + " request for \"" + call.server + "\": " + cause.getMessage())
-                .initCause(cause));
+    static ClientHttpResponse make(HttpCall call, HttpRequest request, HttpCall.Sender<ClientHttpResponse> sender)
+            throws IOException {
+        return call.make(
+                sender,
+                SavedResponse::of,
+                () -> uriTemplate(request),
+                cause -> (ResourceAccessException) new ResourceAccessException("I/O error on " + call.method
+                                + " request for \"" + call.server + "\": " + cause.getMessage())
+                        .initCause(cause));
     }
 }

@@ -46,7 +46,7 @@ final class HttpCall {
 
     private static final int PRECONDITION_FAILED = 412;
     private static final int GATEWAY_TIMEOUT = 504;
-    static final Set<String> WRITES = Set.of("POST", "PUT", "PATCH", "DELETE");
+    private static final Set<String> WRITES = Set.of("POST", "PUT", "PATCH", "DELETE");
 
     /** The exceptions with which clients end a wait. Spring cancels a request of the JDK's client. */
     private static final List<String> TIMEOUTS = List.of(
@@ -67,13 +67,11 @@ final class HttpCall {
     final String method;
     final String server;
     private final RetryThrottle throttle;
-    private final Supplier<String> path;
     private volatile Attempt latest = new Attempt();
     private volatile @Nullable Attempt uncertain;
     private volatile @Nullable String denial;
 
-    HttpCall(ServerGuard guard, String method, String server, Supplier<String> path, RetryThrottle throttle) {
-        this.path = path;
+    HttpCall(ServerGuard guard, String method, String server, RetryThrottle throttle) {
         this.throttle = throttle;
         this.guard = guard;
         this.method = method;
@@ -84,8 +82,12 @@ final class HttpCall {
     abstract static class Attempts<T> implements Guard.Body<T, IOException>, IntegratedCall {
         final HttpCall call;
 
-        Attempts(HttpCall call) {
+        /** Supplies the path for the log, without values; empty if there is none. */
+        private final Supplier<String> path;
+
+        Attempts(HttpCall call, Supplier<String> path) {
             this.call = call;
+            this.path = path;
         }
 
         @Override
@@ -95,7 +97,7 @@ final class HttpCall {
             }
             boolean timedOut = call.hasTimedOut(failure);
             boolean unsent = verdict.repeat() == Verdict.Repeat.ALWAYS || isCausedBy(failure, POOL_TIMEOUTS);
-            if (timedOut && !unsent && call.isUndeclaredWrite()) {
+            if ((timedOut || !call.guard.retriesUndeclaredWrites()) && !unsent && call.isUndeclaredWrite()) {
                 return reword("the server may still execute the request, even after a later one;"
                         + " declare @Idempotent if that is safe");
             }
@@ -110,7 +112,7 @@ final class HttpCall {
 
         @Override
         public String describe() {
-            return (call.method + " " + call.path.get()).strip();
+            return (call.method + " " + path.get()).strip();
         }
 
         @Override
@@ -137,8 +139,8 @@ final class HttpCall {
         /** The result or failure of the uncertain attempt, as the policies have seen it. */
         private volatile @Nullable Object saved;
 
-        BlockingAttempts(Sender<R> sender, ThrowingFunction<R, R> copier) {
-            super(HttpCall.this);
+        BlockingAttempts(Sender<R> sender, ThrowingFunction<R, R> copier, Supplier<String> path) {
+            super(HttpCall.this, path);
             this.sender = sender;
             this.copier = copier;
         }
@@ -196,15 +198,19 @@ final class HttpCall {
      * Makes a blocking call.
      *
      * @param copier copies a response into memory
+     * @param path supplies the path for the log
      * @param wrapper converts the exception of a policy to that of the client
      */
     @SuppressWarnings("unchecked") // Any other result comes with an exception.
     <R extends AutoCloseable, X extends Exception> R make(
-            Sender<R> sender, ThrowingFunction<R, R> copier, Function<FaultToleranceException, X> wrapper)
+            Sender<R> sender,
+            ThrowingFunction<R, R> copier,
+            Supplier<String> path,
+            Function<FaultToleranceException, X> wrapper)
             throws IOException, X {
         Object result = NO_RESPONSE;
         try {
-            result = new BlockingAttempts<>(sender, copier).run();
+            result = new BlockingAttempts<>(sender, copier, path).run();
         } catch (IOException | RuntimeException failure) {
             if (!isReported(failure)) {
                 if (failure instanceof FaultToleranceException ofPolicy) {

@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +31,9 @@ public final class HttpServers {
 
     private final Set<String> named = ConcurrentHashMap.newKeySet();
     private final RetryThrottle throttle = new RetryThrottle();
-    private volatile Current current = new Current(List.of(), Set.of(), true, new ConcurrentHashMap<>());
+    private volatile Current current = new Current(List.of(), Set.of(), new ConcurrentHashMap<>());
 
-    private record Current(
-            List<Setting> settings,
-            Set<String> configurations,
-            boolean retriesWrites,
-            Map<Variant, ServerGuard> guards) {}
+    private record Current(List<Setting> settings, Set<String> configurations, Map<Variant, ServerGuard> guards) {}
 
     /** Applies the settings of an application. Guards are then built again, since other sources may have changed. */
     public static void reconfigure(List<Setting> settings) {
@@ -52,19 +47,13 @@ public final class HttpServers {
     /**
      * Begins a call.
      *
-     * @param path supplies the path for the log, without values; empty if there is none
      * @param declared the value of {@code ReknitHttp.IDEMPOTENT}; null for none
      * @param clientNanos the client's own read timeout; 0 for none
      * @return null if the server is left out
      * @throws IllegalArgumentException if the declaration is no {@code Boolean}
      */
     static @Nullable HttpCall call(
-            String method,
-            String url,
-            Supplier<String> path,
-            @Nullable Object declared,
-            Payload payload,
-            long clientNanos) {
+            String method, String url, @Nullable Object declared, Payload payload, long clientNanos) {
         if (declared != null && !(declared instanceof Boolean)) {
             throw new IllegalArgumentException("The request attribute ReknitHttp.IDEMPOTENT is a "
                     + declared.getClass().getName() + "; allowed: true, false");
@@ -78,8 +67,7 @@ public final class HttpServers {
                 : "local";
         Current now = servers.current();
         String configuration = HttpSettings.select(now.configurations, server, absolute ? found.group(2) : server);
-        boolean idempotent = Idempotency.ofMethod(method) == Idempotency.IDEMPOTENT
-                && (now.retriesWrites || !HttpCall.WRITES.contains(method));
+        boolean idempotent = Idempotency.ofMethod(method) == Idempotency.IDEMPOTENT;
         Variant variant = new Variant(
                 servers.admit(server) ? server : null,
                 configuration,
@@ -91,7 +79,7 @@ public final class HttpServers {
         guard = guard != null
                 ? guard
                 : now.guards.computeIfAbsent(variant, absent -> ServerGuard.of(absent, now.settings));
-        return guard.isDisabled() ? null : new HttpCall(guard, method, server, path, servers.throttle);
+        return guard.isDisabled() ? null : new HttpCall(guard, method, server, servers.throttle);
     }
 
     @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost time on each request.
@@ -99,11 +87,7 @@ public final class HttpServers {
         List<Setting> settings = inForce;
         Current now = current;
         if (now.settings != settings) {
-            now = new Current(
-                    settings,
-                    HttpSettings.configurations(settings),
-                    HttpSettings.retriesUndeclaredWrites(settings),
-                    new ConcurrentHashMap<>());
+            now = new Current(settings, HttpSettings.configurations(settings), new ConcurrentHashMap<>());
             current = now;
         }
         return now;

@@ -44,6 +44,7 @@ import org.springframework.util.ClassUtils;
  * @param isUnlimited whether not even the deadline of an enclosing call ends a request
  * @param isThrottled whether the {@link RetryThrottle} applies
  * @param isDeclaredIdempotent whether the request or the settings say so, and not only the HTTP method
+ * @param retriesUndeclaredWrites whether a PUT or DELETE that may have been executed is retried without that
  * @param renewedHeaders the parts of a request that the filters of a {@code WebClient} may change in a retry
  */
 record ServerGuard(
@@ -55,6 +56,7 @@ record ServerGuard(
         boolean isUnlimited,
         boolean isThrottled,
         boolean isDeclaredIdempotent,
+        boolean retriesUndeclaredWrites,
         Set<String> renewedHeaders) {
     /** The size of the largest request body that is no upload. */
     static final int MAX_SMALL_BYTES = 1 << 20;
@@ -146,6 +148,7 @@ record ServerGuard(
                 lenient && timeoutNanos == 0 && callNanos == 0,
                 lenient && retry != null && retry.pauseWhenFutile() && !retry.awaitRecovery(),
                 Boolean.TRUE.equals(declared),
+                HttpSettings.retriesUndeclaredWrites(inForce),
                 HttpSettings.renewedHeaders(inForce, variant.configuration));
     }
 
