@@ -78,15 +78,14 @@ public final class ClientInternals {
     private ClientInternals() {}
 
     /**
-     * Returns the read timeout of a request factory or connector.
+     * Returns the read timeout of a request factory or connector, and warns if its client repeats requests.
      *
-     * @param warns whether to warn if its client repeats requests
      * @return nanoseconds; 0 for none
      */
-    static long inspect(@Nullable Object owner, boolean warns) {
+    static long inspect(@Nullable Object owner) {
         Object client = Objects.requireNonNullElse(
                 read(owner, "httpClient"), Objects.requireNonNullElse(read(owner, "client"), ""));
-        for (Object step = read(client, "execChain"); warns && step != null; step = read(step, "next")) {
+        for (Object step = read(client, "execChain"); step != null; step = read(step, "next")) {
             Object handler = read(step, "handler");
             if (handler != null && handler.getClass().getName().endsWith("HttpRequestRetryExec")) {
                 Environment.current()
@@ -187,7 +186,7 @@ public final class ClientInternals {
         return true;
     }
 
-    static boolean isWritable(Field field) {
+    private static boolean isWritable(Field field) {
         return (writesFinalFields || !Modifier.isFinal(field.getModifiers())) && field.trySetAccessible();
     }
 

@@ -24,7 +24,6 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.observation.ClientRequestObservationContext;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
@@ -40,8 +39,7 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
 
     private static final String URI_TEMPLATE = RestClient.class.getName() + ".uriTemplate";
 
-    volatile long clientNanos;
-    private final ClientHttpRequestFactory innermost;
+    final long clientNanos;
     private final boolean mocked;
 
     private GuardedRequestFactory(ClientHttpRequestFactory factory) {
@@ -50,17 +48,12 @@ public final class GuardedRequestFactory extends AbstractClientHttpRequestFactor
         while (client instanceof AbstractClientHttpRequestFactoryWrapper wrapper) {
             client = wrapper.getDelegate();
         }
-        innermost = client;
-        clientNanos = ClientInternals.inspect(client, true);
-        mocked = ClassUtils.getUserClass(client).getName().equals(OF_MOCK_SERVER);
+        clientNanos = ClientInternals.inspect(client);
+        mocked = client.getClass().getName().equals(OF_MOCK_SERVER);
     }
 
     static GuardedRequestFactory of(ClientHttpRequestFactory factory) {
-        return Objects.requireNonNullElseGet(FactoryProxy.guardOf(factory), () -> new GuardedRequestFactory(factory));
-    }
-
-    void readTimeoutAgain() {
-        clientNanos = ClientInternals.inspect(innermost, false);
+        return factory instanceof GuardedRequestFactory guarded ? guarded : new GuardedRequestFactory(factory);
     }
 
     /** Guards a builder that is otherwise complete. */

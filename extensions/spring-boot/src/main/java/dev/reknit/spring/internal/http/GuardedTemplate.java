@@ -37,17 +37,16 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
 
     public static void guard(Object client) {
         RestTemplate template = (RestTemplate) client;
-        ClientHttpRequestFactory factory = factory(template);
-        ClientHttpRequestFactory guarded =
-                FactoryProxy.guardOf(factory) != null ? factory : FactoryProxy.of(GuardedRequestFactory.of(factory));
+        GuardedRequestFactory guarded = GuardedRequestFactory.of(factory(template));
         template.setRequestFactory(guarded);
         installView(template, guarded);
         if (!wasGuarded(template)) {
             template.getClientHttpRequestInitializers().add(new GuardedTemplate(template, false));
-            ClientReport.built("RestTemplate", () -> {
-                GuardedRequestFactory guard = FactoryProxy.guardOf(factory(template));
-                return guard != null ? guard.clientNanos : Long.MAX_VALUE;
-            });
+            ClientReport.built(
+                    "RestTemplate",
+                    () -> factory(template) instanceof GuardedRequestFactory guard
+                            ? guard.clientNanos
+                            : Long.MAX_VALUE);
         }
     }
 
@@ -92,7 +91,7 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
     @Override
     public void initialize(ClientHttpRequest request) {
         GuardedRequest.link(request);
-        if (FactoryProxy.guardOf(factory(template)) == null
+        if (!(factory(template) instanceof GuardedRequestFactory)
                 || OF_TESTS.contains(template.getUriTemplateHandler().getClass().getName())) {
             request.getAttributes().put(HttpCall.ATTEMPT, false);
             return;
@@ -100,7 +99,7 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
         if (ClientInternals.read(request, "interceptors") == template.getInterceptors()) {
             // Setting the guarded factory once more has emptied the cache.
             ClientInternals.write(request, "interceptors", installView(template, factory(template)));
-        } else if (hasIntercepted || FactoryProxy.guardOf(ClientInternals.read(request, "requestFactory")) != null) {
+        } else if (hasIntercepted || ClientInternals.read(request, "requestFactory") instanceof GuardedRequestFactory) {
             GuardedRequestFactory.precede(request); // A RestClient inherits the initializers of its template.
         }
         if (!hasIntercepted && !template.getInterceptors().isEmpty()) {
