@@ -47,8 +47,8 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
     /** Guards a builder that is otherwise complete. */
     public static WebClient.Builder guard(WebClient.Builder builder) {
         Object connector = ClientInternals.read(builder, "connector");
-        long clientNanos = ClientInternals.inspect(
-                connector instanceof ReleasingConnector own ? own.connector() : connector, true);
+        long clientNanos =
+                ClientInternals.inspect(connector instanceof ReleasingConnector own ? own.connector() : connector);
         if (connector instanceof ClientHttpConnector netty
                 && netty.getClass().getName().equals(REACTOR)) {
             builder.clientConnector(new ReleasingConnector(netty));
