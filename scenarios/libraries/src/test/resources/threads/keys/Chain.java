@@ -16,6 +16,10 @@ public class Chain {
             synchronized (chain) { return sales; }
         }
 
+        public void sell() {
+            synchronized (chain) { sales++; }
+        }
+
         public void visit() { chain.visits.incrementAndGet(); }
     }
 

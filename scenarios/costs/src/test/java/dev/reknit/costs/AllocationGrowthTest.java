@@ -5,7 +5,6 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import dev.reknit.costs.CostBuild.Cost;
 import dev.reknit.costs.CostBuild.Mode;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,10 +20,8 @@ class AllocationGrowthTest {
     @EnumSource(names = {"CHECKPOINTED", "DURABLE"})
     void tenTimesTheSize_allocatesAtMostTwiceAsMuchForEachItem(Mode mode, @TempDir Path folder) throws Exception {
         // The other durable programs change tables with mutable keys, which a commit compares whole.
-        // A walk over linked unwoven objects compares their graph for each of them, to find other threads' writes.
-        List<CostProgram> programs = mode == Mode.DURABLE
-                ? List.of(CostProgram.GAME)
-                : List.copyOf(EnumSet.complementOf(EnumSet.of(CostProgram.LINKED_OBJECTS)));
+
+        List<CostProgram> programs = mode == Mode.DURABLE ? List.of(CostProgram.GAME) : List.of(CostProgram.values());
         CostBuild build = new CostBuild(folder, mode);
 
         Map<CostProgram, Cost> small = build.measure(programs, 1, /* millis= */ 0);

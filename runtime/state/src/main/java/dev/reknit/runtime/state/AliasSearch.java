@@ -65,6 +65,9 @@ final class AliasSearch {
     private int work;
     private boolean hasSkipped;
 
+    /** The class of the last operand that was left out, until the next search; otherwise null. */
+    private @Nullable Class<?> skippedClass;
+
     /** The number of operands that may still be noted beyond {@link #MAX_OF_CLASS}. */
     private int extraOperands;
 
@@ -97,7 +100,7 @@ final class AliasSearch {
 
     /** Notes an operand, or the class of a static method. */
     void add(Object operand) {
-        if (operand instanceof String || isExhausted()) {
+        if (operand instanceof String || skips(operand)) {
             return;
         }
         int ofClass = 0;
@@ -113,6 +116,7 @@ final class AliasSearch {
                 && !operand.getClass().isHidden()) {
             if (extraOperands == 0) {
                 hasSkipped = true;
+                skippedClass = operand.getClass();
                 return;
             }
             extraOperands--;
@@ -121,6 +125,11 @@ final class AliasSearch {
             Set<Object> unused = reached();
         }
         operands.add(operand);
+    }
+
+    /** Returns true if {@link #add} is known to ignore an operand. */
+    boolean skips(Object operand) {
+        return (operand.getClass() == skippedClass && extraOperands == 0) || isExhausted();
     }
 
     /** Searches from the operands that were added since the last search, and returns the results of all searches. */
@@ -143,6 +152,7 @@ final class AliasSearch {
         } finally {
             UndoLog.resume(paused);
         }
+        skippedClass = null;
         operands.clear();
         return found;
     }
@@ -219,6 +229,7 @@ final class AliasSearch {
             operands.clear();
             work = 0;
             hasSkipped = false;
+            skippedClass = null;
         }
     }
 }

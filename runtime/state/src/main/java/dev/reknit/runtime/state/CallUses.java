@@ -13,7 +13,6 @@ import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * search can follow, the call is <i>blind</i>, and every object that it has read counts as written.
  *
  * <p><b>Cost.</b> A window compares its objects twice. Once the windows on an object have cost several times its copy,
- * a collection is compared only by size and head, and any other window stays open.
+ * a collection is compared only by size and head, and any other window stays open. A walk over linked objects would
+ * compare their group for each of them, so it shares one window where {@link #writtenUnseen} reports them in any case.
  */
 final class CallUses {
     /** The references that the windows on one object may compare, and how many copies of it they may cost besides. */
@@ -73,6 +73,15 @@ final class CallUses {
     private Map<Object, WatchedObject> watched = new IdentityHashMap<>(2);
     private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
+
+    /** The slots that the shared window of a walk covers. */
+    private List<WatchedSlot> walked = List.of();
+
+    /** Whether a watched object is concurrent. Opaque code may link it into a group, whose windows then matter. */
+    private boolean watchesConcurrent;
+
+    /** A one-entry cache: the last class of a receiver whose only trait is {@link ThreadTraits#OPAQUE}. */
+    private @Nullable Class<?> lastOpaque;
 
     /** Null until a view is watched. */
     @Nullable
@@ -137,6 +146,11 @@ final class CallUses {
         } finally {
             UndoLog.resume(paused);
         }
+        if (watchesConcurrent && !walked.isEmpty() && !isInOpaque) { // A running method may still write.
+            windows.add(new Window(walked, "", null, null));
+            closeFrom(windows.size() - 1);
+            walked = List.of();
+        }
         snapshot.watchedAt = ++clock;
         WatchedObject root = find(snapshot.root());
         if (root != null) {
@@ -155,6 +169,7 @@ final class CallUses {
                 : !has(traits, TRACKED_COLLECTION)) {
             WatchedObject created = new WatchedObject(copy);
             watched.put(object, created);
+            watchesConcurrent |= created.traits.isConcurrent() || created.traits.isMeter();
             if (has(traits, VIEW)) {
                 views = views == null ? new WatchedViews() : views;
                 views.add(created);
@@ -211,12 +226,27 @@ final class CallUses {
 
     int calling(@Nullable Object callee) {
         int token = token();
+        if (callee != null
+                && callee.getClass() == lastOpaque
+                && (!isActive || (aliases.skips(callee) && find(callee) == null))) {
+            reportsArguments = true;
+            isInOpaque = true;
+        } else {
+            announce(callee);
+        }
+        return token;
+    }
+
+    private void announce(@Nullable Object callee) {
         Class<?> type = callee instanceof Class<?> named ? named : callee == null ? Object.class : callee.getClass();
         int traits = ThreadTraits.bitsOf(type);
         reportsArguments = has(traits, OPAQUE);
         if (callee != null && reportsArguments) {
             isInOpaque = true;
             int ofOperand = callee == type ? 0 : traits; // A static method receives no instance of its class.
+            if (ofOperand == OPAQUE) {
+                lastOpaque = type;
+            }
             expose(callee, ofOperand);
             if (isActive && has(ofOperand, JDK) && runsHiddenCode(callee)) {
                 openAll();
@@ -224,7 +254,6 @@ final class CallUses {
         } else if (isActive && callee != null && find(callee) != null && hasJdkContents(callee)) {
             expose(callee, traits);
         }
-        return token;
     }
 
     /** Returns whether an object of the JDK calls functions or listeners that no search can read. */
@@ -440,14 +469,19 @@ final class CallUses {
     }
 
     private void openGroup(WatchedObject root) {
-        if (root.isGroupOpen) {
+        if (root.isGroupOpen || joinsWalk(root)) {
             return;
         }
         root.isGroupOpen = true;
         List<WatchedSlot> slots = new ArrayList<>();
         long size = 0;
         root.group = groupOf(root);
+        // A rollback restores the fields of a woven member one by one, as its windows have found them.
+        boolean mayBeWalked = root.isRead
+                && !watchesConcurrent
+                && root.group.stream().noneMatch(each -> each.object instanceof Tracked);
         for (WatchedObject each : root.group) {
+            each.readGroup = mayBeWalked ? root.group : each.readGroup;
             slots.addAll(each.allSlots(++clock));
 
             size += each.slots.get(0).last.size();
@@ -456,6 +490,22 @@ final class CallUses {
         if (charge(root, size)) {
             windows.add(new Window(slots, "", root, null));
         }
+    }
+
+    /** Returns whether the shared window of a walk covers an object, and extends that window if it may. */
+    private boolean joinsWalk(WatchedObject member) {
+        if (member.readGroup == null || watchesConcurrent || !aliases.isIncomplete() || member.work >= PINNED) {
+            return false;
+        }
+        if (!member.isWalked) {
+            walked = walked.isEmpty() ? new ArrayList<>() : walked;
+            for (WatchedObject each : member.readGroup) {
+                each.isWalked = true;
+                walked.addAll(each.slots);
+                open(each.slots);
+            }
+        }
+        return true;
     }
 
     private void pin(WatchedObject root) {
@@ -472,10 +522,12 @@ final class CallUses {
     /** Returns an object and the watched objects that it leads to. */
     List<WatchedObject> groupOf(WatchedObject root) {
         List<WatchedObject> group = new ArrayList<>(root.group == null ? List.of(root) : root.group);
-        Set<WatchedObject> seen = new HashSet<>(group);
+        long traversal = ++clock;
+        group.forEach(each -> each.traversal = traversal);
         Codec.References adding = Codec.References.to(target -> {
             WatchedObject found = find(target);
-            if (found != null && seen.add(found)) {
+            if (found != null && found.traversal != traversal) {
+                found.traversal = traversal;
                 group.add(found);
             }
         });
@@ -603,6 +655,8 @@ final class CallUses {
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             scanWork = 0;
+            walked = List.of();
+            watchesConcurrent = false;
             windows.clear();
             views = null;
             isOversized |= watched.size() > SMALL;

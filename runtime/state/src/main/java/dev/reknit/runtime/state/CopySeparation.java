@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,14 +74,17 @@ final class CopySeparation {
         // Without a change of another thread, no group needs to be searched for one.
         boolean hasForeign = uses.hasUnsearchedOperands()
                 && left.stream().map(uses::find).anyMatch(each -> each != null && each.hasForeignChange(0));
+        // Groups overlap. Each must be judged by the same evidence, or the order of this table would decide.
+        Set<WatchedObject> restoredWithGroup = new HashSet<>(0);
         oldest.values().forEach(copy -> {
             if (copy.watched != null && copy.watched.group != null) {
-                decideOnGroup(copy.watched, copy.watched.group, copy.at, failures);
+                decideOnGroup(copy.watched, copy.watched.group, copy.at, restoredWithGroup, failures);
             }
             if (hasForeign && copy.watched != null && isUnattributed(copy.watched, copy.at)) {
                 failures.add(RestoreFailure.unattributed(copy.watched.place()));
             }
         });
+        restoredWithGroup.forEach(each -> left.remove(each.object));
         for (Touch each : touched) { // A touch may be older than the snapshot, and also has the logged fields.
             Copy copy = oldest.get(each.object);
             if (each.reported && copy != null && copy.watched != null && !copy.watched.hasForeignChange(copy.at)) {
@@ -120,7 +124,11 @@ final class CopySeparation {
 
     /** The members of a group may depend on each other, so opaque code's changes are undone in all of them or in none. */
     private void decideOnGroup(
-            WatchedObject root, List<WatchedObject> group, long since, List<RestoreFailure> failures) {
+            WatchedObject root,
+            List<WatchedObject> group,
+            long since,
+            Set<WatchedObject> restored,
+            List<RestoreFailure> failures) {
         boolean hasInternals =
                 !root.traits.isJdk() && root.map == null && !ThreadTraits.hasUseBarriers(root.object.getClass());
         if (!hasInternals || group.stream().noneMatch(each -> each.hasOwnChange(since))) {
@@ -132,7 +140,7 @@ final class CopySeparation {
             group.forEach(each -> kept.add(each.object));
             failures.add(RestoreFailure.inUse(root.place()));
         } else {
-            group.stream().filter(each -> !each.traits.isConcurrent()).forEach(each -> left.remove(each.object));
+            group.stream().filter(each -> !each.traits.isConcurrent()).forEach(restored::add);
         }
     }
 

@@ -60,6 +60,16 @@ final class WatchedObject {
 
     boolean isGroupOpen;
 
+    /** The group of an object that the call has read, if that group includes this one and no woven object. */
+    @Nullable
+    List<WatchedObject> readGroup;
+
+    /** Whether the shared window of a walk has been opened on this object. */
+    boolean isWalked;
+
+    /** The time of the last search for a group that has found this object. */
+    long traversal;
+
     WatchedObject(List<Saved<?, ?>> copy) {
         object = copy.get(0).object();
         traits = ThreadTraits.of(object.getClass());

@@ -72,6 +72,17 @@ class ChangedKeysTest {
     }
 
     @Test
+    void walkOverLinkedObjects_hasOneResultAtEverySize() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "walks", "-ea"))
+                .containsExactly(
+                        "own sales: [0 sales, 0 visits]",
+                        "nested: [0 sales, 0 visits]",
+                        "own sales and visit: [0 sales, 0 visits]",
+                        "other's visit: [0 sales, 1 visits]",
+                        "other's sale: [1 sales, 0 visits]");
+    }
+
+    @Test
     void writeOfAnotherThread_staysOrIsReported() throws Exception {
         assertThat(application.run(Setup.PLUGIN, "com.acme.Beside", "beside"))
                 .containsExactly(
