@@ -1,5 +1,9 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.ThreadTraits.MAX_OF_CLASS;
+import static dev.reknit.runtime.state.ThreadTraits.MAX_OPERANDS;
+import static dev.reknit.runtime.state.ThreadTraits.MAX_SEARCH_WORK;
+
 import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -22,13 +26,6 @@ import org.jspecify.annotations.Nullable;
  * static fields of their classes. The logged fields of woven objects are not followed, since barriers see their uses.
  */
 final class AliasSearch {
-    private static final int MAX_OPERANDS = 64;
-
-    /** The operands of one class that are noted. Searching the data of a loop would slow each successful call down. */
-    private static final int MAX_OF_CLASS = 8;
-
-    /** The number of references that the searches of one call follow, the nearest first. */
-    private static final int MAX_WORK = 1 << 16;
 
     private static final ClassValue<List<Field>> FIELDS = new ClassCache<>() {
         @Override
@@ -68,7 +65,7 @@ final class AliasSearch {
     /** The class of the last operand that was left out, until the next search; otherwise null. */
     private @Nullable Class<?> skippedClass;
 
-    /** The number of operands that may still be noted beyond {@link #MAX_OF_CLASS}. */
+    /** The number of operands that may still be noted beyond {@link ThreadTraits#MAX_OF_CLASS}. */
     private int extraOperands;
 
     AliasSearch(CallUses uses) {
@@ -76,7 +73,7 @@ final class AliasSearch {
     }
 
     private static boolean isRuntime(Class<?> type) {
-        return type.getPackageName().equals(AliasSearch.class.getPackageName() + ".collections");
+        return type.getPackageName().equals(UndoLog.class.getPackageName() + ".collections");
     }
 
     /** Notes that the call has read an object. Unless it uses that object directly, it may wrap it in an operand. */
@@ -184,7 +181,7 @@ final class AliasSearch {
     }
 
     private boolean isExhausted() {
-        return work > MAX_WORK;
+        return work > MAX_SEARCH_WORK;
     }
 
     private void follow(Object object, Consumer<@Nullable Object> edges) {
@@ -199,10 +196,10 @@ final class AliasSearch {
             if (object instanceof Proxy) {
                 edges.accept(Proxy.getInvocationHandler(object));
             } else if (object instanceof Buffer) {
-                edges.accept(Touches.storage(object));
+                edges.accept(StoredViews.storage(object));
             } else if (TypeRules.isJdk(type) || object instanceof Object[] || object instanceof TrackedCollection) {
                 for (Codec<?, ?> each : PartLayout.of(object).codecs()) {
-                    Saved<?, ?> contents = each instanceof ValueCodec ? null : Touch.read(each, object, false);
+                    Saved<?, ?> contents = each instanceof ValueCodec ? null : Saved.read(each, object, false);
                     if (contents != null) {
                         contents.references(Codec.References.to(edges));
                     }

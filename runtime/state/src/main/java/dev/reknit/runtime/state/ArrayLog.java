@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import java.lang.reflect.Array;
-import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +58,7 @@ public final class ArrayLog {
      * to such a method. Returns the object's new {@linkplain LastWrites turn}.
      */
     public static long stored(Object writer, long turn, @Nullable UndoLog log) {
-        return log == null
-                ? LastWrites.turnAfterUnloggedWrite(turn)
-                : log.arrays().stored(writer, turn);
+        return ThreadWrites.OfArray.stored(writer, turn, log);
     }
 
     /** Called before {@code System.arraycopy} or a similar method writes to a range. */
@@ -225,7 +222,7 @@ public final class ArrayLog {
 
     static boolean differs(Object array, Object before) {
         return array instanceof Object[] references
-                ? !Reverts.isSubsequence(references, (Object[]) before)
+                ? !ElementsCodec.isSubsequence(references, (Object[]) before)
                 : !Objects.deepEquals(array, before);
     }
 
@@ -340,13 +337,7 @@ public final class ArrayLog {
             Object array = Objects.requireNonNull(log.takeReference());
             long bits = log.takeNumber();
             Object reference = log.takeReference();
-            ElementWrites values = log.arrays().values(array);
-            if (values == null || !values.keeps(index, log)) {
-                set(array, index, reference, bits);
-            }
-            if (values != null) {
-                values.restored(index);
-            }
+            log.arrays().writesTo(array).restore(array, index, reference, bits);
         }
 
         @Override
@@ -368,33 +359,7 @@ public final class ArrayLog {
         protected void undo(UndoLog log) {
             Object array = Objects.requireNonNull(log.takeReference());
             Object copy = Objects.requireNonNull(log.takeReference());
-            ElementWrites values = log.arrays().values(array);
-            if (values != null) {
-                values.mergeInto(copy, log);
-            }
-            restore(array, copy, log);
-            if (values != null) {
-                values.restoredAll();
-            }
-        }
-
-        private static void restore(Object array, Object copy, UndoLog log) {
-            BitSet own = log.arrays().writtenElements(array);
-            if (own != null && !UseLog.mayHaveWrittenView(log)) {
-                for (int from = own.nextSetBit(0); from >= 0; ) {
-                    int to = own.nextClearBit(from);
-                    int count = Math.min(to, Array.getLength(copy)) - from;
-                    if (count > 0) {
-                        System.arraycopy(copy, from, array, from, count);
-                    }
-                    from = own.nextSetBit(to);
-                }
-                // Any remaining difference is the write of another thread, unless other code has an alias.
-                if (!differs(array, copy) || !log.uses.writtenUnseen().contains(array)) {
-                    return;
-                }
-            }
-            System.arraycopy(copy, 0, array, 0, Array.getLength(copy));
+            log.arrays().writesTo(array).restore(array, copy);
         }
 
         @Override

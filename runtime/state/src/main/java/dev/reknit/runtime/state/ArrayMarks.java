@@ -1,8 +1,6 @@
 package dev.reknit.runtime.state;
 
-import java.lang.reflect.Array;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -52,36 +50,12 @@ final class ArrayMarks {
 
     private long lastCopiedEpoch;
 
-    private @Nullable Written lastWritten;
-
-    /** The values of the array that was written last; null if they are not recorded. */
-    private @Nullable ElementWrites pending;
+    private ThreadWrites.@Nullable OfArray lastWritten;
 
     private int entryCount;
 
     ArrayMarks(UndoLog log) {
         this.log = log;
-    }
-
-    /** The elements of an array that the outermost call has written since the first full copy. */
-    private static final class Written {
-        /** Null before the first copy. */
-        long @Nullable [] bits;
-
-        /** Whether code without barriers has received the array. */
-        boolean isUnknown;
-
-        int count;
-
-        /** Null before the first write, and once the writes are unknown or too many. */
-        @Nullable
-        ElementWrites values;
-
-        void add(int index) {
-            if (bits != null && index >>> 6 < bits.length) {
-                bits[index >>> 6] |= 1L << index;
-            }
-        }
     }
 
     /** How much of one array one scope has logged. */
@@ -104,11 +78,11 @@ final class ArrayMarks {
         /** The epoch in which the array and its elements were passed to unwoven code, or 0. */
         long exposedIn;
 
-        final Written written;
+        final ThreadWrites.OfArray written;
 
-        Usage(long epoch, int budget, @Nullable Usage outer) {
+        Usage(long epoch, int budget, @Nullable Usage outer, ThreadWrites threads) {
             this.epoch = epoch;
-            this.written = outer == null ? new Written() : outer.written;
+            this.written = outer == null ? threads.newArray() : outer.written;
             this.budget = budget;
             this.outer = outer;
         }
@@ -178,10 +152,7 @@ final class ArrayMarks {
     /** Notes that the log now has a full copy of the array. */
     void copied(Object array) {
         Usage usage = Objects.requireNonNull(usages.get(array));
-        if (usage.written.bits == null) {
-            usage.written.bits = new long[(Array.getLength(array) >>> 6) + 1];
-            log.uses.activate();
-        }
+        usage.written.copied(array);
         usage.copiedIn = log.scopeEpoch();
         cacheLastCopied(array, usage.epoch);
         lastWritten = usage.written;
@@ -207,7 +178,7 @@ final class ArrayMarks {
             usage = usage.outer;
         }
         if (usage == null || usage.epoch != epoch) {
-            usage = new Usage(epoch, budget, usage);
+            usage = new Usage(epoch, budget, usage, log.threads);
         }
         usages.put(array, usage);
         return usage;
@@ -215,57 +186,13 @@ final class ArrayMarks {
 
     /** Notes the write of an element that is saved. A negative index stands for any element. */
     void wrote(Object array, int index) {
-        Written written = array == lastCopied && lastWritten != null
-                ? lastWritten
-                : Objects.requireNonNull(usages.get(array)).written;
-        written.isUnknown |= index < 0;
-        written.add(index);
-        if (written.count <= ElementWrites.MAX_WRITES) {
-            beginValue(written, array, index);
-        } else if (pending != null) {
-            pending = null;
-        }
+        (array == lastCopied && lastWritten != null ? lastWritten : writesTo(array)).writing(array, index);
     }
 
-    private void beginValue(Written written, Object array, int index) {
-        if (written.count++ == 0 && Separation.IS_ON) {
-            written.values = new ElementWrites(array);
-        }
-        if (written.count > ElementWrites.MAX_WRITES || written.isUnknown || index >= Array.getLength(array)) {
-            written.values = null;
-        }
-        if (pending != written.values) { // With G1, each store has a barrier.
-            pending = written.values;
-        }
-        if (pending != null) {
-            pending.writing(index, log.scopeEpoch());
-        }
-    }
-
-    /** Notes the value of the element that a woven object has just written. Returns that object's new turn. */
-    long stored(Object writer, long turn) {
-        return pending == null ? LastWrites.turnAfterWrite(turn) : endValue(pending, writer, turn);
-    }
-
-    private long endValue(ElementWrites values, Object writer, long turn) {
-        long own = LastWrites.turnAfterLoggedWrite(turn);
-        values.written(writer, own, log.scopeEpoch());
-        return own;
-    }
-
-    @Nullable
-    ElementWrites values(Object array) {
+    /** Returns the record of the writes to an array; a blank one if none is known. */
+    ThreadWrites.OfArray writesTo(Object array) {
         Usage usage = usages.get(array);
-        return usage == null ? null : usage.written.values;
-    }
-
-    /** Returns the elements that the call has written since it first copied the array; null if it may have written any. */
-    @Nullable
-    BitSet writtenElements(Object array) {
-        Usage usage = usages.get(array);
-        return usage == null || usage.written.isUnknown || usage.written.bits == null
-                ? null
-                : BitSet.valueOf(usage.written.bits);
+        return usage == null ? log.threads.newArray() : usage.written;
     }
 
     boolean isLogged(Object array) {
@@ -350,9 +277,7 @@ final class ArrayMarks {
 
     void clear() {
         forgetLast();
-        if (pending != null) {
-            pending = null;
-        }
+
         if (!overBudget.isEmpty()) {
             overBudget.clear();
         }

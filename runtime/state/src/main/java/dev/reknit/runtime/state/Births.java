@@ -211,7 +211,7 @@ public final class Births {
                 parts.add(object);
             } else if (isUnloggedSince(outerStamp, object, entry.birth())) {
                 if (entry.select() == FieldsUndo.FIELDS) {
-                    log.fieldWriters.restoreStamp();
+                    log.threads.restoreStamp();
                 }
                 entry.drop();
             }

@@ -2,8 +2,12 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
@@ -71,12 +75,33 @@ final class CacheCodec extends Codec<Object, MapCodec.Entries> {
 
     @Override
     void write(Object cache, MapCodec.Entries saved) {
-        boolean unused = Reverts.entries(
-                Objects.requireNonNull(mapOf(cache)), read(cache).toMap(), saved.toMap());
+        boolean unused =
+                revert(Objects.requireNonNull(mapOf(cache)), read(cache).toMap(), saved.toMap());
     }
 
     @Override
     void references(MapCodec.Entries saved, References to) {
         entries.references(saved, to);
+    }
+
+    /** Gives a map its earlier entries, key by key. Returns false if a key did not have the expected value. */
+    static boolean revert(
+            ConcurrentMap<Object, Object> map, Map<Object, Object> expected, Map<Object, Object> earlier) {
+        // An equal key object that has replaced the earlier one is removed, and the earlier one is put back.
+        Set<Object> missing = Collections.newSetFromMap(new IdentityHashMap<>());
+        missing.addAll(earlier.keySet());
+        boolean isExpected = true;
+        for (Map.Entry<Object, Object> each : expected.entrySet()) {
+            Object value = missing.remove(each.getKey()) ? earlier.get(each.getKey()) : null;
+            if (value != each.getValue()) {
+                isExpected &= value == null
+                        ? map.remove(each.getKey(), each.getValue())
+                        : map.replace(each.getKey(), each.getValue(), value);
+            }
+        }
+        for (Map.Entry<Object, Object> each : earlier.entrySet()) {
+            isExpected &= !missing.contains(each.getKey()) || map.putIfAbsent(each.getKey(), each.getValue()) == null;
+        }
+        return isExpected;
     }
 }

@@ -1,8 +1,11 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.ThreadTraits.FREE_COPIES;
+import static dev.reknit.runtime.state.ThreadTraits.FREE_WORK;
 import static dev.reknit.runtime.state.ThreadTraits.FUNCTION;
 import static dev.reknit.runtime.state.ThreadTraits.JDK;
 import static dev.reknit.runtime.state.ThreadTraits.OPAQUE;
+import static dev.reknit.runtime.state.ThreadTraits.SMALL;
 import static dev.reknit.runtime.state.ThreadTraits.SORTED_SET;
 import static dev.reknit.runtime.state.ThreadTraits.TRACKED;
 import static dev.reknit.runtime.state.ThreadTraits.TRACKED_COLLECTION;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TransferQueue;
 import java.util.function.Function;
@@ -44,13 +48,6 @@ import org.jspecify.annotations.Nullable;
  * compare their group for each of them, so it shares one window where {@link #writtenUnseen} reports them in any case.
  */
 final class CallUses {
-    /** The references that the windows on one object may compare, and how many copies of it they may cost besides. */
-    private static final int FREE_WORK = 4096;
-
-    private static final int FREE_COPIES = 3;
-
-    /** A comparison of up to this many references costs no more than the call itself. */
-    private static final int SMALL = 8;
 
     /** An amount of work that keeps a window open. */
     private static final long PINNED = Long.MAX_VALUE / 2;
@@ -128,8 +125,53 @@ final class CallUses {
 
     // ---- watching
 
+    /**
+     * Watches a new snapshot if other threads may change its objects.
+     *
+     * @param isRoot whether the snapshot begins at the receiver or an argument, and not at an object that was read
+     */
+    void watchIfShared(GraphSnapshot snapshot, LogScope scope, @Nullable Object holder, boolean isRoot) {
+        if (snapshot.isEmpty() || !scope.reliesOnUseBarriers()) {
+            return;
+        }
+        // The services of a durable object are not state.
+        boolean watchesServices = scope.opening && !InstanceLock.isDurable(scope.receiver());
+        boolean beginsAboveFields = isRoot || scope.receiver() == null;
+        boolean isShared = isOpenToOtherThreads(holder, scope);
+        boolean hasCopiedFields = false;
+        for (int i = 0; !isShared && i < snapshot.contents().size(); i++) {
+            Object object = snapshot.contents().get(i).object();
+            ObjectPath owner = snapshot.contents().get(i).place().owner();
+            boolean isInReceiver = watchesServices && (owner == null || (beginsAboveFields && owner.owner() == null));
+            ThreadTraits traits = ThreadTraits.of(object.getClass());
+            hasCopiedFields |= isInReceiver && object instanceof Tracked;
+            isShared = traits.isConcurrent()
+                    || (isInReceiver && traits.mayBeService())
+                    || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
+        }
+        if (isShared || hasCopiedFields) {
+            watch(snapshot, /* onlyFields= */ !isShared);
+        }
+    }
+
+    /** Returns whether other threads may change the untracked objects in a holder during this call. */
+    private boolean isOpenToOtherThreads(@Nullable Object holder, LogScope scope) {
+        if (holder == null) {
+            return false;
+        }
+        ThreadTraits traits = ThreadTraits.of(holder.getClass());
+        if (holder == scope.receiver()) {
+            return traits.isConcurrent() && !Thread.holdsLock(holder);
+        }
+        boolean isConcurrent =
+                holder instanceof TrackedCollection ? holder instanceof ConcurrentMap : traits.isConcurrent();
+        return isConcurrent
+                || (traits.hasCalls() && !InstanceLock.of(holder).isHeldByCurrentThread())
+                || Keeper.isForeign(holder, log);
+    }
+
     /** Begins to watch the objects of a new snapshot, or only the woven ones and the arrays. */
-    void watch(GraphSnapshot snapshot, boolean onlyFields) {
+    private void watch(GraphSnapshot snapshot, boolean onlyFields) {
         if (isOversized || (!onlyFields && watched.size() + SMALL < snapshot.objects())) {
             Map<Object, WatchedObject> fitting =
                     new IdentityHashMap<>(onlyFields ? 2 : watched.size() + snapshot.objects());
@@ -310,7 +352,7 @@ final class CallUses {
                 int unused = calling(target);
             }
         } else if (SynchronizedViews.unwrap(target) != target) {
-            log.sections.locking(target, target);
+            WriteEvidence.of(log).sections.locking(target, target);
             windows.add(new Window(List.of(), "", null, target));
         } else if (mayBeView(traits, found)) {
             openBehind(target);
@@ -565,7 +607,7 @@ final class CallUses {
 
     private void close(Window window) {
         if (window.monitor != null) {
-            log.sections.unlocking(window.monitor);
+            WriteEvidence.of(log).sections.unlocking(window.monitor);
         }
         WatchedObject group = window.group;
         if (group != null && group.work >= PINNED) {

@@ -46,15 +46,6 @@ final class Capture implements Codec.References {
     /** Whether the root is a durable object, whose state excludes a container's beans. */
     private boolean isRootDurable;
 
-    /** Whether a saved object is written for several threads, or has calls of its own that this thread does not exclude. */
-    boolean isConcurrent;
-
-    /** Whether a service in a field of the receiver counts too. Those of a durable object are not state. */
-    boolean watchesServices;
-
-    /** Whether such a receiver, or a woven object in one of its fields, has fields that are copied instead of logged. */
-    boolean hasCopiedFields;
-
     // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
 
     /** The path of the referrer; null while the roots are added. */
@@ -158,24 +149,16 @@ final class Capture implements Codec.References {
             throw new IllegalStateException(impossible);
         }
         saved.add(new Saved<>(codec, object, contents, found.place()));
-        ThreadTraits traits = ThreadTraits.of(object.getClass());
-        hasCopiedFields |= watchesServices && isInReceiver(found.place()) && object instanceof Tracked;
-        isConcurrent |= traits.isConcurrent()
-                || (watchesServices && traits.mayBeService() && isInReceiver(found.place()))
-                || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
+
         int size = LargeCopies.size(object);
-        elements += traits.isJdk() ? size : 0; // Other collections keep theirs in further objects.
+        // Other collections keep their elements in further objects.
+        elements += size > 0 && TypeRules.isJdk(object.getClass()) ? size : 0;
         if (size >= LargeCopies.LARGE && size > (largest == null ? 0 : largest.elements())) {
             largest = new LargeCopies.Copy(object, found.place(), size);
         }
         referrerPath = found.place();
         referrerIsOptional = found.optional() || isTransient;
         codec.references(contents, this);
-    }
-
-    private boolean isInReceiver(ObjectPath place) {
-        ObjectPath owner = place.owner();
-        return owner == null || (reachedFrom == null && owner.owner() == null);
     }
 
     /** Tries again if another thread changes a collection at this moment, under a lock that only its owner knows. */

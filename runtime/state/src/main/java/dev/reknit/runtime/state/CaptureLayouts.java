@@ -19,9 +19,6 @@ final class CaptureLayouts {
     private final MethodHandles.Lookup woven;
     private final boolean isAtomic;
 
-    /** Whether the woven class has {@linkplain UseLog use barriers}. */
-    final boolean hasUseBarriers;
-
     private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
     private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
 
@@ -38,7 +35,6 @@ final class CaptureLayouts {
     CaptureLayouts(MethodHandles.Lookup woven, boolean isAtomic) {
         this.woven = woven;
         this.isAtomic = isAtomic;
-        this.hasUseBarriers = Separation.IS_ON && ThreadTraits.isMarked(woven.lookupClass());
     }
 
     private static ClassValue<CaptureLayout> cache(Function<Class<?>, CaptureLayout> how) {

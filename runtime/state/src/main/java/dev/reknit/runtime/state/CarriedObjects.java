@@ -66,7 +66,7 @@ final class CarriedObjects {
             }
             for (Codec<?, ?> each : PartLayout.of(next).codecs()) {
                 Saved<?, ?> contents =
-                        each == InternalsCodec.INSTANCE ? null : Touch.read(each, next, /* isPart= */ false);
+                        each == InternalsCodec.INSTANCE ? null : Saved.read(each, next, /* isPart= */ false);
                 if (contents != null) {
                     contents.references(queueing);
                 }

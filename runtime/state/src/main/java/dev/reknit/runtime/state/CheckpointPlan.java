@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     name the reason why it does not
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param layouts the fields that a scope copies, for each class
+ * @param hasUseBarriers whether the woven class has {@linkplain UseLog use barriers}
  * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
  *     one before they lock
  * @param timedMethod the method if it has a timeout, and otherwise null. {@link TimedScopes} records under it whether a
@@ -51,6 +52,7 @@ record CheckpointPlan(
         Answer answer,
         long lockNanos,
         CaptureLayouts layouts,
+        boolean hasUseBarriers,
         AtomicBoolean usesPool,
         @Nullable WeakReference<Method> timedMethod) {
     private static final long NO_LOCK_TIMEOUT = Long.MAX_VALUE;
@@ -82,6 +84,7 @@ record CheckpointPlan(
                 Answer.SAFE,
                 Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                 new CaptureLayouts(lookup, /* isAtomic= */ true),
+                ThreadWrites.hasUseBarriers(lookup.lookupClass()),
                 /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
@@ -101,6 +104,7 @@ record CheckpointPlan(
                 Answer.JOURNALED,
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
+                ThreadWrites.hasUseBarriers(lookup.lookupClass()),
                 /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
@@ -119,6 +123,7 @@ record CheckpointPlan(
                 answerOfCheckpointed(method),
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
+                ThreadWrites.hasUseBarriers(lookup.lookupClass()),
                 /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
@@ -134,6 +139,7 @@ record CheckpointPlan(
                 Answer.JOURNALED, // An attempt does not wait; it is as durable as its call.
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
+                ThreadWrites.hasUseBarriers(lookup.lookupClass()),
                 /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));
     }
@@ -197,6 +203,7 @@ record CheckpointPlan(
                 Answer.SAFE,
                 defaultLockTimeout,
                 layouts,
+                hasUseBarriers,
                 usesPool,
                 timedMethod);
     }
@@ -205,7 +212,17 @@ record CheckpointPlan(
     CheckpointPlan detachedFrom(@Nullable Object self) {
         ResultTest ofSelf = (none, result) -> rejects.test(self, result);
         return new CheckpointPlan(
-                method, rollsBackOn, ofSelf, arguments, readOnly, answer, lockNanos, layouts, usesPool, timedMethod);
+                method,
+                rollsBackOn,
+                ofSelf,
+                arguments,
+                readOnly,
+                answer,
+                lockNanos,
+                layouts,
+                hasUseBarriers,
+                usesPool,
+                timedMethod);
     }
 
     /** Returns the method's location, for events. */

@@ -39,7 +39,7 @@ final class CopySeparation {
 
     CopySeparation(UndoLog log, int from) {
         this.log = log;
-        this.uses = log.uses;
+        this.uses = WriteEvidence.of(log).uses;
         this.restorable =
                 log.depth() > 1 && uses.views != null ? Collections.newSetFromMap(new IdentityHashMap<>(4)) : null;
         for (EntryCursor entry = new EntryCursor(log, from); entry.next(); ) {
@@ -105,7 +105,7 @@ final class CopySeparation {
         }
         return hasOwn
                 ? watched.revertsBySlot()
-                : !(Touch.differs(copy.contents)
+                : !(Saved.differs(copy.contents)
                         && (!watched.traits.isConcurrent() || isWrittenUnseen(watched.object)));
     }
 

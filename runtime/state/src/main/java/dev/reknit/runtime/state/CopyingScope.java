@@ -6,7 +6,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,16 +83,14 @@ abstract class CopyingScope extends Scope {
         if (self != null && CopyRules.isCopied(self)) {
             Capture capture = newCapture(plan);
             capture.root(self);
-            runAndLog(capture);
-            log.uses.readWithoutBarrier(self);
+            log.threads.copiedRoot(self, runAndLog(capture), depth);
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
             if (argument != null && needsSnapshot(argument, plan)) {
                 Capture capture = newCapture(plan);
                 capture.root(argument, plan.parameter(i));
-                runAndLog(capture);
-                log.uses.readWithoutBarrier(argument);
+                log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
         }
     }
@@ -161,6 +158,23 @@ abstract class CopyingScope extends Scope {
         return isPart;
     }
 
+    /** Copies an untracked object that code has read, unless this call needs no copy of it. */
+    void copyOnRead(Object object, @Nullable Object holder) {
+        if (object instanceof Record && CopyRules.isRecordOfValues(object) && !log.births.mayBeReplayed()) {
+            return;
+        }
+        HeldLocks unit = log.unit();
+        if (unit != null && unit.skipsCopiesOnRead && depth == 0) {
+            return;
+        }
+        // A synchronized view needs no copy if a tracked collection behind it logs the changes. A call that may be
+        // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
+        boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
+        if (!isViewOfTracked || log.scopes().mayBeReplayed()) {
+            copy(object, holder);
+        }
+    }
+
     /** Copies an accessed object and its contents, once per scope. */
     void copy(Object object) {
         copy(object, null);
@@ -174,11 +188,10 @@ abstract class CopyingScope extends Scope {
             StateParts.usedUnderLock(object);
             Capture capture = newCapture(Objects.requireNonNull(plan));
             capture.reached(object, receiver());
-            capture.isConcurrent = isOpenToOtherThreads(opening ? receiver() : holder);
-            runAndLog(capture);
+            log.threads.copied(runAndLog(capture), opening ? receiver() : holder, depth);
         }
         if (!opening || !hasUseBarriers()) {
-            log.uses.read(object, hasUseBarriers(), holder);
+            log.threads.read(object, hasUseBarriers(), holder);
         }
     }
 
@@ -190,24 +203,13 @@ abstract class CopyingScope extends Scope {
         return opening ? Libraries.isCopiedOnUse(object, listener()) : object instanceof Iterator;
     }
 
-    /** Returns whether other threads may change the untracked objects in a holder during this call. */
-    private boolean isOpenToOtherThreads(@Nullable Object holder) {
-        if (holder == null || !hasUseBarriers()) {
-            return false;
-        }
-        ThreadTraits traits = ThreadTraits.of(holder.getClass());
-        if (holder == receiver()) {
-            return traits.isConcurrent() && !Thread.holdsLock(holder);
-        }
-        boolean isConcurrent =
-                holder instanceof TrackedCollection ? holder instanceof ConcurrentMap : traits.isConcurrent();
-        return isConcurrent
-                || (traits.hasCalls() && !InstanceLock.of(holder).isHeldByCurrentThread())
-                || Keeper.isForeign(holder, log);
-    }
-
     /** Returns whether the body of this scope reports what it lets other code write. */
     abstract boolean hasUseBarriers();
+
+    /** Returns whether these reports count. A replay must roll back as the original call has, maybe in an earlier release. */
+    boolean reliesOnUseBarriers() {
+        return hasUseBarriers() && !log.touches().isInReplayableCall();
+    }
 
     boolean hasCopied(Object object) {
         return copied != null && copied.contains(object);
@@ -219,25 +221,18 @@ abstract class CopyingScope extends Scope {
             seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
             copied = seen;
         }
-        Capture capture = new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
-        capture.watchesServices = opening && !InstanceLock.isDurable(receiver());
-        return capture;
+        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
     }
 
-    private void runAndLog(Capture capture) {
+    private GraphSnapshot runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.runPaused(capture);
         if (log.tableChanges == null || !log.tableChanges.logsKeys(snapshot.root(), log)) {
             capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
         }
         if (!snapshot.isEmpty()) {
             logSnapshot(snapshot);
-            // A replay must roll back as the original call has, which may have been that of an earlier release.
-            if ((capture.isConcurrent || capture.hasCopiedFields)
-                    && hasUseBarriers()
-                    && !log.touches().isInReplayableCall()) {
-                log.uses.watch(snapshot, /* onlyFields= */ !capture.isConcurrent);
-            }
         }
+        return snapshot;
     }
 
     private void logSnapshot(GraphSnapshot snapshot) {

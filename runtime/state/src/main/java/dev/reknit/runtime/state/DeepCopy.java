@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeepCopy {
 
-    private static final String TRACKED_COLLECTIONS_PACKAGE = DeepCopy.class.getPackageName() + ".collections";
+    private static final String TRACKED_COLLECTIONS_PACKAGE = UndoLog.class.getPackageName() + ".collections";
 
     private static final ClassValue<Layout> LAYOUTS = new ClassCache<>() {
         @Override

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * collections. An array has no room for a turn, so the woven object that holds the array has it.
  */
 final class ElementWrites {
-    /** The number of writes after which a call discards this record, so that a loop does not pay for it. */
-    static final int MAX_WRITES = 256;
 
     private static final int MAX_BUCKETS = 32;
 

@@ -166,4 +166,12 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     boolean dependsOnOthers() {
         return dependency != Asks.NOTHING;
     }
+
+    static boolean isSubsequence(Object[] part, Object[] whole) {
+        int found = 0;
+        for (int i = 0; i < whole.length && found < part.length; i++) {
+            found += whole[i] == part[found] ? 1 : 0;
+        }
+        return found == part.length;
+    }
 }

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Iterates over the entries of an undo log, from the newest down to a position. */
 final class EntryCursor {
+    /** The position from which the log may drop the entries of repeated writes. */
+    static final int REPEATS_DROPPED_FROM = RepeatedWrites.MIN_REFERENCES;
+
     private final UndoLog log;
     private final int from;
     private int end;
@@ -17,6 +20,17 @@ final class EntryCursor {
         this.from = from;
         position = log.mark();
         firstNumber = log.numbersDone();
+    }
+
+    /** Returns the object that the newest entry changes, without allocating a cursor. */
+    static @Nullable Object changedByLast(UndoLog log) {
+        Object first = log.references[EntryStack.firstReference(log.read(log.mark(), log.numbersDone()))];
+        return log.takeUndo().changed(first, log.peekReference());
+    }
+
+    /** Returns the {@linkplain Undo#currentValue current value} at the location of the newest entry. */
+    static @Nullable Object currentValueOfLast(UndoLog log) {
+        return log.undoOfLast().currentValue(log);
     }
 
     /** Moves to the next older entry, and returns whether there is one. */
@@ -76,10 +90,19 @@ final class EntryCursor {
 
     /** Returns the {@linkplain Births birth} of the changed object. Of the entries for fields, only the oldest shows it. */
     long birth() {
-        if (undo() == FieldsUndo.FIELDS) {
+        if (isOfFields()) {
             return log.numbers[endOfNumbers - 2];
         }
         return target() instanceof Marked marked && marked instanceof TrackedCollection ? marked.reknit$birth() : 0;
+    }
+
+    boolean isOfFields() {
+        return undo() == FieldsUndo.FIELDS;
+    }
+
+    /** See {@link Undo#commutes}. */
+    boolean commutes() {
+        return undo().commutes();
     }
 
     long turn() {
@@ -87,7 +110,7 @@ final class EntryCursor {
     }
 
     void drop() {
-        log.lastWrites.dropping(log);
+        log.threads.dropping();
         log.drop(log.numbers[endOfNumbers - 1], end);
     }
 

@@ -56,7 +56,6 @@ abstract class EntryStack {
     };
 
     private final LoggedEntries entries = new LoggedEntries(this);
-    final LastWrites lastWrites = new LastWrites();
 
     /** Null until the outermost call changes a table with mutable keys. */
     @Nullable
@@ -211,7 +210,7 @@ abstract class EntryStack {
 
     /** Removes all entries. */
     final void clear() {
-        lastWrites.clear();
+
         if (tableChanges != null) {
             tableChanges = null;
         }

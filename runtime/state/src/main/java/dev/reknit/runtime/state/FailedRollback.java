@@ -41,7 +41,7 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         HeapReserve.beginRollback();
         try {
             List<RestoreFailure> failures = new ArrayList<>(0);
-            Separation.rollBack(scope, failures, handsOver);
+            log.threads.rollBack(scope, failures, handsOver);
             if (isPendingIn(scope)) {
                 cause = null;
             }

@@ -63,7 +63,7 @@ public final class FieldWriters {
             return 0;
         }
         if (plain != 0 && isOtherThread(writer)) {
-            log.fieldWriters.remember(object, plain);
+            WriteEvidence.of(log).fieldWriters.remember(object, plain);
         }
         return own;
     }
@@ -119,7 +119,7 @@ public final class FieldWriters {
 
     /** Begins to undo the entry of an object, and returns the object's new stamp. */
     public static long undoing(long stamp, int own, UndoLog log) {
-        FieldWriters entry = log.fieldWriters;
+        FieldWriters entry = WriteEvidence.of(log).fieldWriters;
         boolean isOverwritten = entry.isForeign(stamp);
         entry.own = stamp <= 0 || isOverwritten ? ALL : own; // The other thread's call has reset the bits.
         entry.foreign = !Separation.IS_ON ? 0 : isOverwritten ? ALL : entry.foreign;
@@ -138,7 +138,8 @@ public final class FieldWriters {
      * before the evidence, so a write that makes it differ is never missing from the evidence.
      */
     public static boolean restores(long now, int field, int plain, int writer, UndoLog log) {
-        boolean restores = log.fieldWriters.mayRestore(field, plain, writer) && now != log.peekNumber();
+        boolean restores =
+                WriteEvidence.of(log).fieldWriters.mayRestore(field, plain, writer) && now != log.peekNumber();
         if (!restores) {
             log.takeNumber();
         }
@@ -147,7 +148,8 @@ public final class FieldWriters {
 
     /** Like {@link #restores(long, int, int, int, UndoLog)}, for a reference. */
     public static boolean restores(@Nullable Object now, int field, int plain, int writer, UndoLog log) {
-        boolean restores = log.fieldWriters.mayRestore(field, plain, writer) && now != log.peekReference();
+        boolean restores =
+                WriteEvidence.of(log).fieldWriters.mayRestore(field, plain, writer) && now != log.peekReference();
         if (!restores) {
             log.takeReference();
         }
@@ -158,7 +160,7 @@ public final class FieldWriters {
         if (Separation.IS_ON && isOtherThread(writer)) {
             // A write can race with the reset of its bit. So a field without either bit is left too, unless the call
             // may have written it by reflection.
-            foreign |= log.uses.hasPassedWoven() ? plain : plain | ~own;
+            foreign |= WriteEvidence.of(log).uses.hasPassedWoven() ? plain : plain | ~own;
         }
         return !isInspecting && (foreign & field) == 0;
     }

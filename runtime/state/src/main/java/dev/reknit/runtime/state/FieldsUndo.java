@@ -19,10 +19,7 @@ final class FieldsUndo extends Undo {
 
     @Override
     protected void undo(UndoLog log) {
-        Tracked overwritten = log.fieldWriters.undo(/* inspects= */ false);
-        if (overwritten != null) {
-            log.rollback().conflict(overwritten, null);
-        }
+        log.threads.undoFields();
     }
 
     /** Has an object take the values of its entry. */

@@ -93,6 +93,11 @@ final class GraphSnapshot extends Several {
         dependent.forEach(each -> to.accept(each.object()));
     }
 
+    /** Returns all contents, in order of discovery. */
+    List<Saved<?, ?>> contents() {
+        return all;
+    }
+
     /** Enumerates the contents of each object. */
     void forEachCopy(Consumer<List<Saved<?, ?>>> to) {
         int from = 0;

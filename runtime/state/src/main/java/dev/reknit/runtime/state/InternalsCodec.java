@@ -27,7 +27,7 @@ final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
             PartLayout layout = PartLayout.of(next);
             for (Codec<?, ?> each : layout.codecs()) {
                 // Nested library objects have this codec too. It is skipped, since this walk covers their internals.
-                Saved<?, ?> contents = each == this ? null : Touch.read(each, next, /* isPart= */ false);
+                Saved<?, ?> contents = each == this ? null : Saved.read(each, next, /* isPart= */ false);
                 if (contents != null) {
                     contents.references(walk);
                     // A container, such as a view, needs no copy; only its elements do.
@@ -43,7 +43,7 @@ final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
     /** Returns whether all copied objects are unchanged. */
     @Override
     boolean holds(Object object, List<Saved<?, ?>> saved, boolean wasRestored) {
-        return !Touch.differs(saved);
+        return !Saved.differs(saved);
     }
 
     @Override

@@ -163,7 +163,7 @@ final class KeptParts {
             return;
         }
         // A buffer or a view of the JDK stands for the array or the collection that it writes to.
-        Object storage = references.kind() == Kind.OF_JDK ? Touches.storage(object) : object;
+        Object storage = references.kind() == Kind.OF_JDK ? StoredViews.storage(object) : object;
         boolean isPart = StateParts.isKnown(states, storage);
         if (isPart) {
             parts.add(storage);

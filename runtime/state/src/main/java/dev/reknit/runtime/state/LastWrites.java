@@ -1,5 +1,8 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.ThreadTraits.MAX_POSITION;
+
+import dev.reknit.runtime.state.Undo.Placeholder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * write of another thread. A turn has a counter in its upper half, and the thread's id in the lower; 0 between turns.
  */
 final class LastWrites {
-    /** Later entries have no value, so that a long call needs no more memory, and can drop repeated entries. */
-    private static final int MAX_POSITION = RepeatedWrites.MIN_REFERENCES;
 
     /** Entries of changes have at least this many references, so that each has a slot of its own. */
     private static final int REFERENCES_PER_SLOT = 3;
@@ -32,13 +33,6 @@ final class LastWrites {
 
     /** The locations that the running rollback has kept; null if there are none. */
     private @Nullable LaterWrites kept;
-
-    /** What {@link Undo#currentValue} returns in place of a value. */
-    enum Placeholder {
-        UNCHANGED,
-        REMOVED,
-        STILL_ABSENT
-    }
 
     /** Called for the entry that ends at a position, before its change. */
     void logged(Undo undo, int end) {
@@ -82,14 +76,12 @@ final class LastWrites {
         if (pending == 0 || pending != log.mark()) {
             return turnAfterWrite(turn);
         }
-        Object first = log.references[EntryStack.firstReference(log.read(pending, log.numbersDone()))];
-        Undo undo = log.takeUndo();
-        if (undo.changed(first, log.peekReference()) != collection) {
+        if (EntryCursor.changedByLast(log) != collection) {
             return turnAfterWrite(turn);
         }
         int slot = pending / REFERENCES_PER_SLOT;
         pending = 0;
-        values[slot] = undo.currentValue(log);
+        values[slot] = EntryCursor.currentValueOfLast(log);
         turns[slot] = turnAfterLoggedWrite(turn);
         return turns[slot];
     }
@@ -109,7 +101,7 @@ final class LastWrites {
         if (kept != null && kept.has(changed, entry.key(), 0)) {
             return true;
         }
-        Object current = entry.select().currentValue(log);
+        Object current = EntryCursor.currentValueOfLast(log);
         if (current != values[slot] && isConflict(values[slot], current)) {
             kept = kept == null ? new LaterWrites(0) : kept;
             kept.add(List.of(new LoggedWrite(changed, entry.key(), /* birth= */ 0)), /* version= */ 1);

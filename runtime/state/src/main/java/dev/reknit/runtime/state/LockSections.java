@@ -142,7 +142,7 @@ final class LockSections {
 
     /** Makes the writes under the locks that an ending call releases known to the rollbacks of all threads. */
     void ending(LogScope scope, @Nullable InstanceLock held) {
-        unlockFrom(scope.heldLocksBefore);
+
         HeldLocks unit = log.unit();
         if (log.mark() == scope.start() || !Separation.IS_ON) {
             return;

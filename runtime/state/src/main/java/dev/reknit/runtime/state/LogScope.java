@@ -80,9 +80,6 @@ final class LogScope extends CopyingScope {
 
     private int startPosition;
     private int arrayEntriesBefore;
-    int sectionsBefore;
-    int heldLocksBefore;
-    int useToken;
 
     /** The id of the enclosing scope, and the mark that new objects get there. The log resumes both on closing. */
     private long outerEpoch;
@@ -132,9 +129,7 @@ final class LogScope extends CopyingScope {
         isTimed = plan.timedMethod() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         isInReadOnly = plan.readOnly() || (depth > 0 && log.scope(depth - 1).isInReadOnly);
         startPosition = log.mark();
-        sectionsBefore = log.sections.count();
-        heldLocksBefore = log.sections.heldCount();
-        useToken = log.uses.token();
+        log.threads.opening(depth);
         arrayEntriesBefore = log.arrays().entryCount();
 
         copied = null;
@@ -480,11 +475,11 @@ final class LogScope extends CopyingScope {
     }
 
     /**
-     * Rolls back; only {@link Separation#rollBack} calls this method. Undoing removes the entries, so the tasks
+     * Rolls back; only {@link ThreadWrites#rollBack} calls this method. Undoing removes the entries, so the tasks
      * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
      * and the notifications of other objects' keepers. They run once the state is restored.
      */
-    void undo(List<RestoreFailure> failures, boolean handsOver, @Nullable Separation separation) {
+    void undo(List<RestoreFailure> failures, boolean handsOver) {
         // First, while the entries exist: collect the touches to restore, and prepare the tasks.
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> copiedObjects = copied;
@@ -494,14 +489,13 @@ final class LogScope extends CopyingScope {
         List<Runnable> keeperNotifications = Keeper.rollingBack(log, startPosition);
         int restored;
         try {
-            log.rollback().separation = separation;
             restored = log.undoTo(startPosition, failures, snapshots, touched);
         } finally {
             keeperNotifications.forEach(Runnable::run);
         }
         undone = true;
 
-        log.rollback().announceConflicts(log, lock);
+        log.rollback().announceConflicts(lock);
         // Second, leave to the enclosing scope what its own rollback needs: touches, entries and snapshots. The touches
         // come first, so that the entries which are logged again count as newer.
         if (touches != null && depth > 0) {
@@ -592,7 +586,7 @@ final class LogScope extends CopyingScope {
         if (held != null) {
             notifyListeners(held);
         }
-        log.sections.ending(this, held);
+        log.threads.ending(this, held);
         if (depth > 0 && !undone) {
             handOver();
         }
@@ -609,7 +603,7 @@ final class LogScope extends CopyingScope {
                 caches.end(outer.caches());
             }
             compensations.end(outer.compensations);
-            log.sections.limitPositions(sectionsBefore);
+            log.threads.handedOver(depth);
         }
     }
 
@@ -716,7 +710,7 @@ final class LogScope extends CopyingScope {
             return log.scope(depth - 1).hasUseBarriers();
         }
         return plan != null
-                && plan.layouts().hasUseBarriers
+                && plan.hasUseBarriers()
                 && (self != null || Modifier.isStatic(plan.method().method().getModifiers()));
     }
 

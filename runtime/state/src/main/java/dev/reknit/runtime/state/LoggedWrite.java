@@ -49,13 +49,15 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
         try {
             snapshot.forEachCopy(copy -> {
                 Object object = copy.get(0).object();
-                WatchedObject watched = snapshot.watchedAt == 0 ? null : log.uses.find(object);
+                WatchedObject watched = snapshot.watchedAt == 0
+                        ? null
+                        : WriteEvidence.of(log).uses.find(object);
                 List<Object> keys = watched == null ? List.of() : watched.changedKeys(snapshot.watchedAt);
                 keys.forEach(each -> to.add(new LoggedWrite(object, each)));
                 boolean mayBeOwn = watched == null
                         || watched.hasOwnChange(snapshot.watchedAt)
                         || watched.slots.get(0).openWindows > 0;
-                if (keys.isEmpty() && mayBeOwn && Touch.differs(copy)) {
+                if (keys.isEmpty() && mayBeOwn && Saved.differs(copy)) {
                     to.add(new LoggedWrite(object, Undo.WHOLE));
                 }
             });
@@ -70,7 +72,7 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
         if (object == null || object instanceof Several || object instanceof Undo) {
             return;
         }
-        if (entry.undo().commutes()) {
+        if (entry.commutes()) {
             if (entry.birth() != 0) { // It overwrites nothing, but is lost if the collection's creation is undone.
                 writes.add(new LoggedWrite(object, new Object(), entry.birth()));
             }
@@ -87,7 +89,7 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
             writes.add(new LoggedWrite(object, entry.key(), entry.birth()));
             return;
         }
-        BitSet elements = log.arrays().writtenElements(object);
+        BitSet elements = ((ArraySeparation) log.arrays().writesTo(object)).writtenElements();
         if (elements != null) {
             elements.stream().forEach(each -> writes.add(new LoggedWrite(object, (long) each)));
         } else if (ArrayLog.differs(object, Objects.requireNonNull(entry.firstValue()))) {

@@ -2,8 +2,8 @@ package dev.reknit.runtime.state;
 
 /**
  * Repairs the mark of a part after reflection has overwritten it, as a mapper does that copies all fields of one object
- * into another. A {@link Touch} notes the mark and the {@link #callersClaim} before such code runs, and afterwards
- * passes them to {@link #restore} and {@link #restoreClaim}.
+ * into another. A {@link Touch} notes the mark and the {@link #callersClaim} before such code runs, and
+ * {@link #restoreIdentity} applies them afterwards.
  *
  * <p>A <i>claim</i> is the id of a {@link Keeper} and its number for the part. The mark holds the claim of the owner,
  * and {@link Sharers} holds those of other keepers.
@@ -12,8 +12,8 @@ final class MarkRepair {
     private MarkRepair() {}
 
     /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
-    static long callersClaim(Marked object) {
-        if (Keeper.isShared(object)) {
+    static long callersClaim(Object part) {
+        if (part instanceof Marked object && Keeper.isShared(object)) {
             synchronized (Keeper.markLock(object)) {
                 for (Keeper each : Keeper.sharersAndOwner(object)) {
                     long claim = each.claimOn(object);
@@ -26,8 +26,24 @@ final class MarkRepair {
         return 0;
     }
 
+    /**
+     * Restores the mark and lock of a touched object. Reflective code overwrites these fields if it copies all fields of another
+     * object into this one.
+     */
+    static void restoreIdentity(Touch touch) {
+        if (touch.object instanceof Marked marked) {
+            restore(marked, touch.mark);
+            if (touch.claim != 0) {
+                restoreClaim(marked, touch.claim);
+            }
+        }
+        if (touch.lock != null && touch.object instanceof Tracked tracked && tracked.reknit$lock() != touch.lock) {
+            tracked.reknit$lock(touch.lock);
+        }
+    }
+
     /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
-    static void restore(Marked object, long mark) {
+    private static void restore(Marked object, long mark) {
         if (object.reknit$mark() != mark) {
             synchronized (Keeper.markLock(object)) {
                 if (isNumbered(object, mark) && !isNumbered(object, object.reknit$mark())) {
@@ -41,7 +57,7 @@ final class MarkRepair {
      * Makes the keeper of a claim the owner of an object, or else one of its sharers. {@link #restore} alone can lose
      * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
      */
-    static void restoreClaim(Marked object, long claim) {
+    private static void restoreClaim(Marked object, long claim) {
         long keeperId = Keeper.keeperId(claim);
         synchronized (Keeper.markLock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {

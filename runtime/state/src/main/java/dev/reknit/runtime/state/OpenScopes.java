@@ -109,4 +109,14 @@ final class OpenScopes {
         }
         return false;
     }
+
+    /** Counts a new entry as redundant in the nearest enclosing scope that has a copy of its collection. */
+    void countIfCopied(Object collection, int references) {
+        for (int i = depth - 2; i >= 0; i--) {
+            if (at(i).hasCopied(collection)) {
+                at(i).redundant.savedAgain(references);
+                return;
+            }
+        }
+    }
 }

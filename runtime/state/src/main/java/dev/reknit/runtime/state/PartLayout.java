@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 record PartLayout(Role role, List<Codec<?, ?>> codecs) {
     private static final PartLayout IGNORED = new PartLayout(Role.IGNORED, List.of());
 
-    private static final String TRACKED_COLLECTIONS = PartLayout.class.getPackageName() + ".collections";
+    private static final String TRACKED_COLLECTIONS = UndoLog.class.getPackageName() + ".collections";
 
     private static final List<String> WRAPPERS = List.of(
             "java.util.Arrays$ArrayList",

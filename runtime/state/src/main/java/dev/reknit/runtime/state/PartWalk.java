@@ -200,7 +200,7 @@ final class PartWalk implements Codec.References {
         isFollowingPart = isPart;
         for (Codec<?, ?> each : layout.codecs()) {
             // InternalsCodec copies the objects inside a library object, which this walk reaches through its fields.
-            Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Touch.read(each, object, isPart);
+            Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Saved.read(each, object, isPart);
             if (contents != null) {
                 contents.references(this);
             }

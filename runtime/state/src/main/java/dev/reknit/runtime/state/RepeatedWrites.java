@@ -85,7 +85,7 @@ final class RepeatedWrites {
         Location location = new Location(kind, entry.key());
         Integer older = positions.get(location);
         if (older != null
-                && !log.sections.isRecorded()
+                && !log.threads.needsRepeatedWrites()
                 && entry.undo().mergeInto(log.references, older, entry.position())) {
             return true;
         }

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -55,7 +54,7 @@ final class Reverts {
         }
         ConcurrentMap<Object, Object> map = CacheCodec.mapOf(object);
         if (map != null) {
-            return entries(
+            return CacheCodec.revert(
                     map,
                     ((MapCodec.Entries) expected.contents()).toMap(),
                     ((MapCodec.Entries) earlier.contents()).toMap());
@@ -69,7 +68,7 @@ final class Reverts {
         Set<Object> removed = Collections.newSetFromMap(new IdentityHashMap<>());
         Collections.addAll(removed, expected);
         Arrays.asList(earlier).forEach(removed::remove);
-        if (removed.size() == expected.length - earlier.length && isSubsequence(earlier, expected)) {
+        if (removed.size() == expected.length - earlier.length && ElementsCodec.isSubsequence(earlier, expected)) {
             queue.removeIf(removed::remove);
             return removed.isEmpty();
         }
@@ -78,34 +77,6 @@ final class Reverts {
         queue.removeIf(each -> removed.contains(each) && found.add(each));
         boolean isExpected = found.size() == expected.length;
         queue.addAll(isExpected ? Arrays.asList(earlier) : found);
-        return isExpected;
-    }
-
-    static boolean isSubsequence(Object[] part, Object[] whole) {
-        int found = 0;
-        for (int i = 0; i < whole.length && found < part.length; i++) {
-            found += whole[i] == part[found] ? 1 : 0;
-        }
-        return found == part.length;
-    }
-
-    static boolean entries(
-            ConcurrentMap<Object, Object> map, Map<Object, Object> expected, Map<Object, Object> earlier) {
-        // An equal key object that has replaced the earlier one is removed, and the earlier one is put back.
-        Set<Object> missing = Collections.newSetFromMap(new IdentityHashMap<>());
-        missing.addAll(earlier.keySet());
-        boolean isExpected = true;
-        for (Map.Entry<Object, Object> each : expected.entrySet()) {
-            Object value = missing.remove(each.getKey()) ? earlier.get(each.getKey()) : null;
-            if (value != each.getValue()) {
-                isExpected &= value == null
-                        ? map.remove(each.getKey(), each.getValue())
-                        : map.replace(each.getKey(), each.getValue(), value);
-            }
-        }
-        for (Map.Entry<Object, Object> each : earlier.entrySet()) {
-            isExpected &= !missing.contains(each.getKey()) || map.putIfAbsent(each.getKey(), each.getValue()) == null;
-        }
         return isExpected;
     }
 }

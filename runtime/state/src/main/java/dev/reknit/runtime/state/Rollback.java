@@ -22,7 +22,7 @@ final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
     static final int MAX_PASSES = 100;
 
-    private final EntryStack entries;
+    private final UndoLog log;
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> failures = List.of();
 
@@ -31,10 +31,6 @@ final class Rollback {
 
     /** The copied objects that are not restored, because other threads may have changed them. */
     private Set<Object> left = Set.of();
-
-    /** Set before a rollback whose scope has released a lock or watched an object; otherwise null. */
-    @Nullable
-    Separation separation;
 
     /** The objects whose remaining entries are not undone: new ones, and lists in which another thread has moved elements. */
     final Set<Object> spared = Collections.newSetFromMap(new IdentityHashMap<>(0));
@@ -51,8 +47,8 @@ final class Rollback {
     /** All restore failures of a snapshot, and those of contents that depend on no keys, which a retry cannot fix. */
     private record Damaged(List<RestoreFailure> all, List<RestoreFailure> independent) {}
 
-    Rollback(EntryStack entries) {
-        this.entries = entries;
+    Rollback(UndoLog log) {
+        this.log = log;
     }
 
     /**
@@ -72,20 +68,16 @@ final class Rollback {
 
     /** Decides which changes stay because of other threads, and removes their touches. */
     void separate(List<Touch> touched) {
-        if (separation != null) {
-            separation.decide(failures, touched);
-            separation.copies().left.addAll(spared);
-        }
-        left = separation != null ? separation.copies().left : spared;
+        left = log.threads.decide(failures, touched, spared);
     }
 
     /** Undoes, counts and drops the newest entry. */
-    void undoLast(UndoLog log) {
-        boolean isKept = keepsLast(log);
+    void undoLast() {
+        boolean isSpared = sparesLast();
         long start = log.read(log.mark(), log.numbersDone());
         Undo undo = log.takeUndo();
         try {
-            if (!isKept && !(undo.hasCurrentValue && log.lastWrites.keepsLast(log))) {
+            if (!isSpared && !log.threads.keeps(undo, EntryStack.firstReference(start))) {
                 log.undoOfLast().undo(log);
             }
         } catch (VirtualMachineError exhausted) {
@@ -97,15 +89,14 @@ final class Rollback {
         restored++;
     }
 
-    /** Returns whether the newest entry is dropped without being undone. */
-    private boolean keepsLast(UndoLog log) {
-        if (separation == null && spared.isEmpty()) {
+    /** Returns whether the newest entry is that of a spared object. */
+    private boolean sparesLast() {
+        if (spared.isEmpty()) {
             return false;
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        return (separation != null && separation.keptEntries.get(entry.position()))
-                || (!spared.isEmpty() && spared.contains(entry.changed()));
+        return spared.contains(entry.changed());
     }
 
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */
@@ -120,7 +111,7 @@ final class Rollback {
 
     /** Restores the snapshot of the current entry. */
     void restore(GraphSnapshot logged) {
-        TableChanges tableChanges = entries.tableChanges;
+        TableChanges tableChanges = log.tableChanges;
         GraphSnapshot whole = tableChanges == null
                         || logged.root() == null
                         || left.contains(logged.root())
@@ -165,7 +156,7 @@ final class Rollback {
 
     /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
     void repairTables() {
-        TableChanges tableChanges = entries.tableChanges;
+        TableChanges tableChanges = log.tableChanges;
         if (tableChanges != null) {
             tableChanges.refill();
         }
@@ -182,9 +173,7 @@ final class Rollback {
         if (tableChanges != null && !snapshots.isEmpty()) {
             tableChanges.refill(); // Their keys may depend on the other tables.
         }
-        if (separation != null) {
-            separation.copies().restored();
-        }
+        log.threads.restored();
     }
 
     /**
@@ -217,7 +206,6 @@ final class Rollback {
         if (!damaged.isEmpty()) {
             damaged.clear();
         }
-        separation = null;
         left = Set.of();
         if (!spared.isEmpty()) {
             spared.clear();
@@ -227,7 +215,7 @@ final class Rollback {
     }
 
     /** Has the changes that have stayed saved like those made outside of calls. {@code lock} is that of the receiver. */
-    void announceConflicts(UndoLog log, @Nullable InstanceLock lock) {
+    void announceConflicts(@Nullable InstanceLock lock) {
         if (conflicts.isEmpty()) {
             return;
         }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.ThreadTraits.MAX_WAIT_NANOS;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * thread waits for such a lock first, and the JVM reports the thread that blocks the probe.
  */
 final class RollbackLocks {
-    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long CHECK_INTERVAL_MILLIS = 10;
 
     private final List<Lock> wanted = new ArrayList<>();

@@ -1,6 +1,11 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.StateCaptureException;
+import java.lang.reflect.Array;
+import java.util.Collection;
+import java.util.Hashtable;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * with several codecs has one instance for each.
  */
 final class Saved<T, S> {
+    /** Copying this many primitives takes as long as copying one reference. */
+    private static final int PRIMITIVES_PER_REFERENCE = 100;
+
     private final Codec<T, S> codec;
     private final T object;
     private final S contents;
@@ -20,6 +28,68 @@ final class Saved<T, S> {
         this.object = object;
         this.contents = contents;
         this.place = place;
+    }
+
+    /**
+     * Reads an object. Returns null if that fails and the object is not a part, such as a cache that another thread is
+     * changing.
+     *
+     * @throws StateCaptureException if a part cannot be read
+     */
+    @SuppressWarnings("unchecked")
+    static <T, S> @Nullable Saved<T, S> read(Codec<T, S> codec, Object object, boolean isPart) {
+        try {
+            return new Saved<>(
+                    codec, (T) object, readLocked(codec, (T) object), new ObjectPath(null, object.getClass()));
+        } catch (Error fatal) {
+            throw fatal;
+        } catch (Throwable failure) {
+            if (isPart) {
+                throw new StateCaptureException(
+                        "A " + object.getClass().getName() + " in the state cannot be copied before other code gets it."
+                                + " If another thread changes it, do that in a method of its durable object",
+                        failure);
+            }
+            return null;
+        }
+    }
+
+    /** Reads the contents of an object. A synchronized map is locked while it is iterated. */
+    private static <T, S> S readLocked(Codec<T, S> codec, T object) throws Throwable {
+        if (object instanceof Hashtable
+                || (object instanceof Map && object.getClass().getName().startsWith("java.util.Collections$Sync"))) {
+            synchronized (object) {
+                return codec.read(object);
+            }
+        }
+        return codec.read(object);
+    }
+
+    /** The cost of copying an object, in references. */
+    static int sizeOf(Object object) {
+        if (object.getClass().isArray()) {
+            return Array.getLength(object) / (object instanceof Object[] ? 1 : PRIMITIVES_PER_REFERENCE);
+        }
+        if (!TypeRules.isJdk(object.getClass())) {
+            return 1;
+        }
+        if (object instanceof CharSequence text) {
+            return text.length() / PRIMITIVES_PER_REFERENCE;
+        }
+        if (object instanceof Collection<?> all) {
+            return all.size();
+        }
+        return object instanceof Map<?, ?> map ? map.size() : 1;
+    }
+
+    /** Returns whether an object has changed since these contents were copied from it. */
+    static boolean differs(List<Saved<?, ?>> contents) {
+        for (int i = 0; i < contents.size(); i++) {
+            if (!contents.get(i).isUnchanged()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a new copy of the object's current contents, or this copy if they cannot be read. */
@@ -147,6 +217,6 @@ final class Saved<T, S> {
     int size() {
         return contents instanceof Number
                 ? 1
-                : 1 + Touch.size(contents instanceof MapCodec.Entries entries ? entries.keys() : contents);
+                : 1 + sizeOf(contents instanceof MapCodec.Entries entries ? entries.keys() : contents);
     }
 }

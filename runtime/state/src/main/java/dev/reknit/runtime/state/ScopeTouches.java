@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Steps 2 and 3 follow the body, and step 4 reads only the list {@code all}. So they do not update the two indexes
  * of step 1, {@code byObject} and {@code recentTouches}; the enclosing scope builds its own.
  *
- * <p>Each report first calls {@link Touch#restoreIdentity}, because reflection may have overwritten the object's mark
+ * <p>Each report first calls {@link MarkRepair#restoreIdentity}, because reflection may have overwritten the object's mark
  * and lock along with its other fields.
  */
 final class ScopeTouches {
@@ -83,7 +83,7 @@ final class ScopeTouches {
     boolean add(Object object, PartLayout layout, boolean certain) {
         Touch touch = findUnlessStale(object);
         if (touch == null) {
-            touch = new Touch(object, layout, certain, log.mark());
+            touch = new Touch(object, layout, certain, log.mark(), MarkRepair.callersClaim(object));
             append(touch);
             setRecent(touch, touch.before);
             return true;
@@ -100,7 +100,7 @@ final class ScopeTouches {
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
         if (!hasAnyCopy(part)) {
             use.add(part);
-            Touch touch = new Touch(part, layout, /* certain= */ true, log.mark());
+            Touch touch = new Touch(part, layout, /* certain= */ true, log.mark(), MarkRepair.callersClaim(part));
             touch.unlocked = use;
             append(touch);
             setRecent(touch, touch.before);
@@ -122,8 +122,8 @@ final class ScopeTouches {
     /** Reports the changes made since the last nested journaled call. Called before the next one. */
     void reportRecent() {
         for (Touch each : recentTouches) {
-            each.restoreIdentity();
-            if (each.recent != null && Touch.differs(each.recent)) {
+            MarkRepair.restoreIdentity(each);
+            if (each.recent != null && Saved.differs(each.recent)) {
                 TouchUndo.append(each, log);
             }
             each.recent = null;
@@ -139,8 +139,8 @@ final class ScopeTouches {
      */
     void report() {
         for (Touch each : all) {
-            each.restoreIdentity();
-            if (each.reported || Touch.differs(each.before)) {
+            MarkRepair.restoreIdentity(each);
+            if (each.reported || Saved.differs(each.before)) {
                 UnlockedUse use = each.unlocked;
                 if (use == null) {
                     StateParts.usedUnderLock(each.object); // Notifies calls that use the part without the lock.
@@ -279,11 +279,11 @@ final class ScopeTouches {
     }
 
     boolean hasChangedCollection() {
-        return anyPart(each -> isCollection(each.object) && Touch.differs(each.before));
+        return anyPart(each -> isCollection(each.object) && Saved.differs(each.before));
     }
 
     boolean hasChangedPart() {
-        return anyPart(each -> Touch.differs(each.before));
+        return anyPart(each -> Saved.differs(each.before));
     }
 
     private boolean anyPart(Predicate<Touch> test) {

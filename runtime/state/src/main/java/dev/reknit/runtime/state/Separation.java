@@ -42,12 +42,12 @@ final class Separation {
     /** The locks whose sections stay. */
     private final Set<@Nullable Object> keptLocks = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
-    private final Set<Section> keptSections = new HashSet<>();
+    final Set<Section> keptSections = new HashSet<>();
 
     /** The positions of the entries that are not undone. */
     final BitSet keptEntries = new BitSet();
 
-    private Separation(LogScope scope, List<Section> sections) {
+    Separation(LogScope scope, List<Section> sections) {
         this.log = scope.log;
         this.scope = scope;
         this.sections = sections;
@@ -55,36 +55,17 @@ final class Separation {
         sections.forEach(each -> changedUnderLock.addAll(each.changedCopies));
     }
 
-    /** Rolls a scope back. That needs no separation unless it has released a lock or watches an object. */
-    static void rollBack(LogScope scope, List<RestoreFailure> failures, boolean handsOver) {
-        UndoLog log = scope.log;
-        if (!scope.hasUseBarriers() || log.touches().isInReplayableCall()) {
-            log.uses.goBlind();
-        }
-        log.lastWrites.rollbackBegins();
-        log.sections.unlockFrom(scope.heldLocksBefore);
-        List<Section> sections = log.sections.since(scope.sectionsBefore);
-        if (sections.isEmpty() && !log.uses.isWatching()) {
-            scope.undo(failures, handsOver, null);
-            return;
-        }
-        Separation separation = new Separation(scope, sections);
-        separation.underLocks(() -> {
-            scope.undo(failures, handsOver, separation);
-            log.sections.rolledBack(scope.sectionsBefore, separation.keptSections);
-        });
-    }
-
     /** Runs a rollback under the locks of the sections that have something to undo. */
-    private void underLocks(Runnable rollback) {
+    void underLocks(Runnable rollback) {
         UndoLog paused = UndoLog.pause();
         try {
             forEachInSection((section, entry) -> {
                 if (entry.changed() instanceof GraphSnapshot snapshot) {
                     snapshot.forEachCopy(copy -> {
                         Object object = copy.get(0).object();
-                        boolean isWatched = snapshot.watchedAt != 0 && log.uses.find(object) != null;
-                        if (!isWatched && Touch.differs(copy)) {
+                        boolean isWatched = snapshot.watchedAt != 0
+                                && WriteEvidence.of(log).uses.find(object) != null;
+                        if (!isWatched && Saved.differs(copy)) {
                             needed.add(section.lock);
                         }
                     });
@@ -110,7 +91,7 @@ final class Separation {
                 return true;
             }
         }
-        return log.sections.heldCount() > 0;
+        return WriteEvidence.of(log).sections.heldCount() > 0;
     }
 
     /** Visits each entry once for each section that contains it. Sections nest, and are ordered by their ends. */
@@ -160,16 +141,17 @@ final class Separation {
         } else if (object != null
                 && (isOverwritten(entry, others, section.version) || hasFieldConflict(entry, object))) {
             conflict(section, object);
-            if (entry.undo() != FieldsUndo.FIELDS) {
+            if (!entry.isOfFields()) {
                 keptEntries.set(entry.position());
             }
         }
     }
 
     private boolean hasFieldConflict(EntryCursor entry, Object object) {
-        return ThreadTraits.hasUseBarriers(object.getClass())
-                && entry.select() == FieldsUndo.FIELDS
-                && log.fieldWriters.undo(/* inspects= */ true) != null;
+        entry.select();
+        return entry.isOfFields()
+                && ThreadTraits.hasUseBarriers(object.getClass())
+                && WriteEvidence.of(log).fieldWriters.undo(/* inspects= */ true) != null;
     }
 
     private boolean isOverwritten(EntryCursor entry, LaterWrites others, long version) {

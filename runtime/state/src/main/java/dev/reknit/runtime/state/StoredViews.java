@@ -2,6 +2,9 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.nio.Buffer;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -28,5 +31,15 @@ final class StoredViews {
     /** Returns the collection that a view writes to, or the argument if it is no known view. */
     static Object sourceOf(Object view) {
         return SynchronizedViews.unwrap(Objects.requireNonNullElse(SOURCES.getIfPresent(view), view));
+    }
+
+    /**
+     * Returns the array behind a buffer, or the collection behind a stored view. Returns any other object unchanged.
+     */
+    static Object storage(Object object) {
+        if (object instanceof Collection || object instanceof Map) {
+            return sourceOf(object);
+        }
+        return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
     }
 }

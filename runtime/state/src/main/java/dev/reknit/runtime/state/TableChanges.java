@@ -76,18 +76,9 @@ final class TableChanges {
         log.end(TableChange.UNDO);
         use.newest = change;
         if (use.isCopied) {
-            countIfRedundant(table.collection(), log);
+            log.scopes().countIfCopied(table.collection(), /* references= */ 2);
         }
         return true;
-    }
-
-    private static void countIfRedundant(Object collection, UndoLog log) {
-        for (int i = log.depth() - 2; i >= 0; i--) {
-            if (log.scope(i).hasCopied(collection)) {
-                log.scope(i).redundant.savedAgain(/* references= */ 2);
-                return;
-            }
-        }
     }
 
     boolean isPending(KeyedTable table, KeyPlace place) {
@@ -139,7 +130,7 @@ final class TableChanges {
             Object collection = table.collection();
             JdkCodecs family =
                     collection instanceof Map ? JdkCodecs.MAP : table.isSorted() ? JdkCodecs.ORDERED : JdkCodecs.HASHED;
-            defer(use, Objects.requireNonNull(Touch.read(family.codec(), collection, /* isPart= */ true)));
+            defer(use, Objects.requireNonNull(Saved.read(family.codec(), collection, /* isPart= */ true)));
         }
         use.draft = use.draft == null ? new TableDraft(Objects.requireNonNull(use.copy)) : use.draft;
         return use.draft;

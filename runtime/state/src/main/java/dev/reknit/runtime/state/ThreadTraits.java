@@ -14,33 +14,80 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.Vector;
+import java.util.concurrent.TimeUnit;
 
 /**
- * What a class declares about its use by several threads.
+ * The traits of a class and the budgets by which this package infers who has written an object, each with the program
+ * that it serves. Programs rely on all of them, so a changed value changes results.
  *
- * @param isConcurrent whether it is a thread-safe class of the JDK, or has a volatile field, a lock or a monitor
- * @param hasCalls whether it has checkpointed methods, by which other threads may change it
- * @param isMeter whether it is a meter or a registry of Micrometer or Dropwizard Metrics
+ * @param isJdk whether it belongs to the JDK, whose methods write only to their receiver. A call that puts one key into
+ *     a shared map then leaves the other keys alone
+ * @param isConcurrent whether it is a thread-safe class of the JDK, or has a volatile field, a lock or a monitor. A
+ *     failed call that has only read a ticket counter must not reset the tickets of other threads
+ * @param hasCalls whether it has checkpointed methods, by which other threads may change it, as several carts change
+ *     one stock
+ * @param isMeter whether it is a meter or a registry of Micrometer or Dropwizard Metrics. A timer runs the body of a
+ *     call, while other requests record their times
  * @param mayBeService whether it is unwoven, so that its synchronized blocks are unknown, and is no collection, record
- *     or other serializable data
+ *     or other serializable data. Several requests share an injected client of that kind
  */
 record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boolean isMeter, boolean mayBeService) {
-    // The bits of bitsOf: what the use barriers need to know about an operand.
+    // ---- budgets
 
-    /** Its code has no use barriers. */
+    /** The references that the windows on one object may compare. A loop over a shared queue would be quadratic. */
+    static final int FREE_WORK = 4096;
+
+    /** The copies of the object that they may cost besides, so that a few calls on a large client stay separate. */
+    static final int FREE_COPIES = 3;
+
+    /** A comparison of up to this many references is not charged, so that a loop over an atomic stays separate. */
+    static final int SMALL = 8;
+
+    /** The operands that wait for an alias search. An import that passes each row to a library must not retain all. */
+    static final int MAX_OPERANDS = 64;
+
+    /** The operands of one class that are noted. Searching the beans of a loop would slow each successful call down. */
+    static final int MAX_OF_CLASS = 8;
+
+    /** The references that the alias searches of one call follow. A client may lead to the whole application. */
+    static final int MAX_SEARCH_WORK = 1 << 16;
+
+    /**
+     * The writes that the history of an object retains, while one call waits for a payment and others keep ordering. A
+     * section that is older than all of them counts as overwritten.
+     */
+    static final int MAX_RETAINED_WRITES = 100_000;
+
+    /** The log position up to which the written values are noted. A long batch drops its repeated entries from there. */
+    static final int MAX_POSITION = EntryCursor.REPEATS_DROPPED_FROM;
+
+    /** The writes to one array whose values are noted, so that a numeric loop does not pay for them. */
+    static final int MAX_ELEMENT_WRITES = 256;
+
+    /** The wait of a rollback for its locks. An owner may wait for the failed call by a future, which shows no cycle. */
+    static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    // ---- the bits of bitsOf: what the use barriers need to know about an operand
+
+    /** Its code has no use barriers, as in a library that fills a list which the call passes to it. */
     static final int OPAQUE = 1;
 
+    /** A woven object, which a mapper may fill by reflection. */
     static final int TRACKED = 1 << 1;
+
+    /** A collection that logs its changes, and so needs no window. */
     static final int TRACKED_COLLECTION = 1 << 2;
+
+    /** See {@link #isJdk}. */
     static final int JDK = 1 << 3;
 
-    /** An object of the JDK that may write to another object which it does not expose. */
+    /** An object of the JDK that may write to another object which it does not expose, such as a key set. */
     static final int VIEW = 1 << 4;
 
     /** A sorted set of the JDK, which may be a range of another. */
     static final int SORTED_SET = 1 << 5;
 
-    /** A lambda or an anonymous class. */
+    /** A lambda or an anonymous class, such as the body that a timer measures. */
     static final int FUNCTION = 1 << 6;
 
     private static final ClassValue<Integer> BITS = new ClassValue<>() {

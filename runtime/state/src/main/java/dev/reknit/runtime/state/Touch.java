@@ -1,12 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.StateCaptureException;
-import java.lang.reflect.Array;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Hashtable;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Touch {
-    /** Copying this many primitives takes as long as copying one reference. */
-    private static final int PRIMITIVES_PER_REFERENCE = 100;
 
     final Object object;
 
@@ -60,96 +53,29 @@ final class Touch {
     @Nullable
     UnlockedUse unlocked;
 
-    // ---- the identity of the object when it was copied, for restoreIdentity
+    // ---- the identity of the object when it was copied, for MarkRepair
 
     /** The object's {@linkplain Marked mark}, which names its owner; 0 if it has none. */
-    private final long mark;
+    final long mark;
 
     /** If several durable objects may share the object, the claim of this call's {@link Keeper} on it; otherwise 0. */
-    private final long claim;
+    final long claim;
 
-    private final @Nullable InstanceLock lock;
+    final @Nullable InstanceLock lock;
 
-    Touch(Object object, PartLayout layout, boolean certain, int position) {
+    Touch(Object object, PartLayout layout, boolean certain, int position, long claim) {
         this.mark = object instanceof Marked marked ? marked.reknit$mark() : 0;
-        this.claim = object instanceof Marked marked ? MarkRepair.callersClaim(marked) : 0;
+        this.claim = claim;
         this.lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
         this.object = object;
         this.certain = certain;
         this.position = position;
         before = new ArrayList<>(1);
         for (Codec<?, ?> each : layout.codecs()) {
-            Saved<?, ?> contents = read(each, object, certain);
+            Saved<?, ?> contents = Saved.read(each, object, certain);
             if (contents != null) {
                 before.add(contents);
             }
-        }
-    }
-
-    /**
-     * Reads an object. Returns null if that fails and the object is not a part, such as a cache that another thread is
-     * changing.
-     *
-     * @throws StateCaptureException if a part cannot be read
-     */
-    @SuppressWarnings("unchecked")
-    static <T, S> @Nullable Saved<T, S> read(Codec<T, S> codec, Object object, boolean isPart) {
-        try {
-            return new Saved<>(codec, (T) object, contents(codec, (T) object), new ObjectPath(null, object.getClass()));
-        } catch (Error fatal) {
-            throw fatal;
-        } catch (Throwable failure) {
-            if (isPart) {
-                throw new StateCaptureException(
-                        "A " + object.getClass().getName() + " in the state cannot be copied before other code gets it."
-                                + " If another thread changes it, do that in a method of its durable object",
-                        failure);
-            }
-            return null;
-        }
-    }
-
-    /** Reads the contents of an object. A synchronized map is locked while it is iterated. */
-    private static <T, S> S contents(Codec<T, S> codec, T object) throws Throwable {
-        if (object instanceof Hashtable
-                || (object instanceof Map && object.getClass().getName().startsWith("java.util.Collections$Sync"))) {
-            synchronized (object) {
-                return codec.read(object);
-            }
-        }
-        return codec.read(object);
-    }
-
-    /** The cost of copying an object, in references. */
-    static int size(Object object) {
-        if (object.getClass().isArray()) {
-            return Array.getLength(object) / (object instanceof Object[] ? 1 : PRIMITIVES_PER_REFERENCE);
-        }
-        if (!TypeRules.isJdk(object.getClass())) {
-            return 1;
-        }
-        if (object instanceof CharSequence text) {
-            return text.length() / PRIMITIVES_PER_REFERENCE;
-        }
-        if (object instanceof Collection<?> all) {
-            return all.size();
-        }
-        return object instanceof Map<?, ?> map ? map.size() : 1;
-    }
-
-    /**
-     * Restores the object's mark and lock. Reflective code overwrites these fields if it copies all fields of another
-     * object into this one.
-     */
-    void restoreIdentity() {
-        if (object instanceof Marked marked) {
-            MarkRepair.restore(marked, mark);
-            if (claim != 0) {
-                MarkRepair.restoreClaim(marked, claim);
-            }
-        }
-        if (lock != null && object instanceof Tracked tracked && tracked.reknit$lock() != lock) {
-            tracked.reknit$lock(lock);
         }
     }
 
@@ -163,15 +89,5 @@ final class Touch {
         List<Saved<?, ?>> now = new ArrayList<>(before);
         now.replaceAll(Saved::copyAgain);
         return now;
-    }
-
-    /** Returns whether an object has changed since these contents were copied from it. */
-    static boolean differs(List<Saved<?, ?>> contents) {
-        for (int i = 0; i < contents.size(); i++) {
-            if (!contents.get(i).isUnchanged()) {
-                return true;
-            }
-        }
-        return false;
     }
 }

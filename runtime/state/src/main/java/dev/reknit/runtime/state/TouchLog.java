@@ -64,7 +64,7 @@ public final class TouchLog {
     /** Notes that the running code has just created an object, which therefore needs no copy. */
     public static void created(Object object, @Nullable UndoLog log) {
         if (log != null) {
-            log.touches().skip(Touches.storage(object));
+            log.touches().skip(StoredViews.storage(object));
         }
     }
 

@@ -4,14 +4,11 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.state.PartLayout.Role;
 import dev.reknit.runtime.state.PartWalk.Depth;
 import dev.reknit.runtime.state.StateParts.Membership;
-import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +81,7 @@ final class Touches {
     /** Whether the outermost call has handed work to another thread. */
     private boolean forked;
 
-    /** How much the running {@link #walk} has copied, as measured by {@link Touch#size}. */
+    /** How much the running {@link #walk} has copied, as measured by {@link Saved#sizeOf}. */
     private long copyCost;
 
     Touches(UndoLog log) {
@@ -95,7 +92,7 @@ final class Touches {
 
     /** Copies the parts that code without barriers could change, to the given depth, if it receives the target. */
     void touch(Object target, Depth depth) {
-        Object object = storage(target);
+        Object object = StoredViews.storage(target);
         if (depth == Depth.OBJECT && isSkipped(object)) {
             return;
         }
@@ -125,16 +122,6 @@ final class Touches {
                 UndoLog.resume(paused);
             }
         }
-    }
-
-    /**
-     * Returns the array behind a buffer, or the collection behind a stored view. Returns any other object unchanged.
-     */
-    static Object storage(Object object) {
-        if (object instanceof Collection || object instanceof Map) {
-            return StoredViews.sourceOf(object);
-        }
-        return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
     }
 
     /** Returns false for objects that cannot lead to a part, so that calls on services and caches need no traversal. */
@@ -177,7 +164,7 @@ final class Touches {
         PartWalk.Visitor copy = (part, layout, certain) -> {
             boolean isNewCopy = !tryReuseSnapshot(scope, part) && touches.add(part, layout, certain);
             if (isNewCopy) {
-                copyCost += Touch.size(part);
+                copyCost += Saved.sizeOf(part);
                 if (!certain && (part == object || depth == Depth.OBJECT)) {
                     charge(scope, part);
                 }
@@ -383,7 +370,7 @@ final class Touches {
             if (each.membership(object) != Membership.UNKNOWN) {
                 continue;
             }
-            boolean isSearchCheaper = each.charge(object, Touch.size(object), callToken());
+            boolean isSearchCheaper = each.charge(object, Saved.sizeOf(object), callToken());
             if (isSearchCheaper) {
                 each.search(new LoggedEntries(log).wovenObjectsSince(scope.start()), List.of(object), callToken());
             }

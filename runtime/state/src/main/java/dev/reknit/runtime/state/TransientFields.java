@@ -73,7 +73,7 @@ final class TransientFields {
                 Collections.addAll(types, generic.getActualTypeArguments());
             } else if (types.get(i) instanceof Class<?> type && !TypeRules.isJdk(type) && seen.add(type)) {
                 types.add(type.isArray() ? type.getComponentType() : type.getGenericSuperclass());
-                if (type.isRecord() || ThreadTraits.isMarked(type)) {
+                if (type.isRecord() || ThreadWrites.hasUseBarriers(type)) {
                     List.of(type.getDeclaredFields()).forEach(each -> examine(each, root, types));
                 }
             }

@@ -142,15 +142,22 @@ public abstract class Undo {
         throw new UnsupportedOperationException();
     }
 
+    /** What {@link #currentValue} returns in place of a value. */
+    enum Placeholder {
+        UNCHANGED,
+        REMOVED,
+        STILL_ABSENT
+    }
+
     /** Returns the current value for an entry whose key was absent. */
     @Internal
     protected static @Nullable Object inserted(boolean isPresent, @Nullable Object value) {
-        return isPresent ? value : LastWrites.Placeholder.STILL_ABSENT;
+        return isPresent ? value : Placeholder.STILL_ABSENT;
     }
 
     /** Returns the current value for an entry that has an old one. */
     @Internal
     protected static @Nullable Object replaced(@Nullable Object old, boolean isPresent, @Nullable Object value) {
-        return !isPresent ? LastWrites.Placeholder.REMOVED : value == old ? LastWrites.Placeholder.UNCHANGED : value;
+        return !isPresent ? Placeholder.REMOVED : value == old ? Placeholder.UNCHANGED : value;
     }
 }

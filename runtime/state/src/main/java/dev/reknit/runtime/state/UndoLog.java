@@ -142,9 +142,7 @@ public final class UndoLog extends EntryStack {
     private final Touches touches = new Touches(this);
     final FailedRollback failedRollback = new FailedRollback(this);
     final Births births = new Births(this);
-    final CallUses uses = new CallUses(this);
-    final LockSections sections = new LockSections(this);
-    final FieldWriters fieldWriters = new FieldWriters(this);
+    final ThreadWrites threads = ThreadWrites.of(this);
 
     private UndoLog(ScopeSlot slot) {
         this.slot = slot;
@@ -266,10 +264,8 @@ public final class UndoLog extends EntryStack {
             writtenValues = null;
             redo = null;
             arrays.clear();
-            uses.clear();
+            threads.clear();
             births.clear();
-            sections.clear();
-            fieldWriters.clear();
             interim.clear();
             clear();
         }
@@ -404,7 +400,7 @@ public final class UndoLog extends EntryStack {
     @Internal
     public void endChange(Undo undo) {
         end(undo);
-        lastWrites.logged(undo, mark());
+        threads.logged(undo);
         if (mark() > RepeatedWrites.MIN_REFERENCES) {
             RepeatedWrites repeated = scopes.innermost().redundant.repeatedWrites(currentStamp, mark());
             if (repeated != null) {
@@ -458,18 +454,7 @@ public final class UndoLog extends EntryStack {
             lastClassWithoutCopy = object.getClass();
             return;
         }
-        if (object instanceof Record && CopyRules.isRecordOfValues(object) && !births.mayBeReplayed()) {
-            return;
-        }
-        if (unit != null && unit.skipsCopiesOnRead && depth() == 1) {
-            return;
-        }
-        // A synchronized view needs no copy if a tracked collection behind it logs the changes. A call that may be
-        // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
-        boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
-        if (!isViewOfTracked || scopes.mayBeReplayed()) {
-            scopes.innermost().copy(object, holder);
-        }
+        scopes.innermost().copyOnRead(object, holder);
     }
 
     /**
@@ -518,7 +503,7 @@ public final class UndoLog extends EntryStack {
             rollback.separate(touched);
             int touchesLeft = rollback.restoreTouches(touched, touched.size(), mark());
             while (mark() > toPosition) {
-                rollback.undoLast(this);
+                rollback.undoLast();
                 touchesLeft = rollback.restoreTouches(touched, touchesLeft, mark());
             }
             rollback.repairTables();

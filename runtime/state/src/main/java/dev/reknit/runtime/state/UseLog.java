@@ -28,7 +28,7 @@ public final class UseLog {
      * @param callee the receiver, or the class of a static method or constructor
      */
     public static int calling(@Nullable Object callee, @Nullable UndoLog log) {
-        return log == null ? 0 : log.uses.calling(callee);
+        return log == null ? 0 : WriteEvidence.of(log).uses.calling(callee);
     }
 
     /**
@@ -40,41 +40,41 @@ public final class UseLog {
      * @param member the name of the method, or "=" and the name of a field that is assigned
      */
     public static int writing(@Nullable Object target, @Nullable Object key, String member, @Nullable UndoLog log) {
-        return log == null ? 0 : log.uses.writing(target, key, member);
+        return log == null ? 0 : WriteEvidence.of(log).uses.writing(target, key, member);
     }
 
     /** Called for an argument of the method that {@link #calling} or {@link #writing} has just announced. */
     public static void passing(@Nullable Object argument, @Nullable UndoLog log) {
         if (log != null && argument != null) {
-            log.uses.passing(argument);
+            WriteEvidence.of(log).uses.passing(argument);
         }
     }
 
     /** Called when the announced method has returned. */
     public static void returned(int token, @Nullable UndoLog log) {
         if (log != null) {
-            log.uses.returned(token);
+            WriteEvidence.of(log).uses.returned(token);
         }
     }
 
     /** Called before a woven method returns an object, since its caller may lack barriers. */
     public static void returning(@Nullable Object result, @Nullable UndoLog log) {
         if (log != null && result != null) {
-            log.uses.returning(result);
+            WriteEvidence.of(log).uses.returning(result);
         }
     }
 
     /** Called when a checkpointed method has caught an exception, which has ended the methods that it had announced. */
     public static void caught(@Nullable UndoLog log) {
         if (log != null) {
-            log.uses.returned(log.scopes().innermost().useToken);
+            WriteEvidence.of(log).caught();
         }
     }
 
     /** Called before the JDK receives a function or an object through which it may write at any later time. */
     public static void lending(@Nullable Object object, @Nullable UndoLog log) {
         if (log != null && object != null) {
-            log.uses.lending(object);
+            WriteEvidence.of(log).uses.lending(object);
         }
     }
 
@@ -95,28 +95,28 @@ public final class UseLog {
     /** Called before code takes a monitor or a lock. {@code owner} is its receiver, or the lock if it is static. */
     public static void locking(@Nullable Object lock, Object owner, @Nullable UndoLog log) {
         if (log != null && lock != null) {
-            log.sections.locking(lock, owner);
+            WriteEvidence.of(log).sections.locking(lock, owner);
         }
     }
 
     /** Called before code releases a monitor or a lock. */
     public static void unlocking(@Nullable Object lock, @Nullable UndoLog log) {
         if (log != null && lock != null) {
-            log.sections.unlocking(lock);
+            WriteEvidence.of(log).sections.unlocking(lock);
         }
     }
 
     /** Called before a handler that has released a monitor throws its exception again. */
     public static void unlocked(@Nullable UndoLog log) {
         if (log != null) {
-            log.sections.unlockReleased();
+            WriteEvidence.of(log).sections.unlockReleased();
         }
     }
 
     /** Called by a method that is too large for these barriers. Every object that the call reads counts as written. */
     public static void unreported(@Nullable UndoLog log) {
         if (log != null) {
-            log.uses.goBlind();
+            WriteEvidence.of(log).uses.goBlind();
         }
     }
 
@@ -125,7 +125,9 @@ public final class UseLog {
     /** Called after a collection has changed. Returns its new {@linkplain LastWrites turn}. */
     @Internal
     public static long changed(Object collection, long turn, @Nullable UndoLog log) {
-        return log == null ? LastWrites.turnAfterUnloggedWrite(turn) : log.lastWrites.changed(collection, turn, log);
+        return log == null
+                ? LastWrites.turnAfterUnloggedWrite(turn)
+                : WriteEvidence.of(log).lastWrites.changed(collection, turn, log);
     }
 
     /** Reports that an entry's change stays, because another thread has built on it. */
@@ -146,13 +148,13 @@ public final class UseLog {
     /** Notes that a collection hands out a view of the JDK, whose writes it cannot log. */
     @Internal
     public static void viewRequested(UndoLog log) {
-        log.uses.viewRequested();
+        WriteEvidence.of(log).uses.viewRequested();
     }
 
     /** Returns whether the failed call may have written through such a view. */
     @Internal
     public static boolean mayHaveWrittenView(UndoLog log) {
-        return log.uses.mayHaveWrittenView();
+        return WriteEvidence.of(log).uses.mayHaveWrittenView();
     }
 
     // ---- for those with mutable keys; only this module can call these methods

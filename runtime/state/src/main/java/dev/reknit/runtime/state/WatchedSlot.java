@@ -57,7 +57,7 @@ final class WatchedSlot {
     private List<Integer> currentOutline() {
         Object object = last.object();
         return List.of(
-                Touch.size(object), System.identityHashCode(object instanceof Queue<?> queue ? queue.peek() : null));
+                Saved.sizeOf(object), System.identityHashCode(object instanceof Queue<?> queue ? queue.peek() : null));
     }
 
     /** Returns the contents that the last comparison has found. */
@@ -105,6 +105,6 @@ final class WatchedSlot {
         }
         Object[] fewer = (Object[]) (adds ? before : after);
         Object[] more = (Object[]) (adds ? after : before);
-        return more.length > fewer.length + 1 || !Reverts.isSubsequence(fewer, more);
+        return more.length > fewer.length + 1 || !ElementsCodec.isSubsequence(fewer, more);
     }
 }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.ThreadTraits.MAX_RETAINED_WRITES;
+
 import dev.reknit.runtime.state.LockSections.Section;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * of another thread may still be rolled back. While no such section exists, nothing is recorded. Thread-safe.
  */
 final class WriteHistory {
-    /** The number of writes that are retained. A section that is older than all of them counts as overwritten. */
-    static final int MAX_WRITES = 100_000;
 
     private final Deque<Release> releases = new ArrayDeque<>(0);
     private int writes;
@@ -117,7 +117,7 @@ final class WriteHistory {
 
     private void trim() {
         while (!releases.isEmpty()
-                && (oldest == null || releases.getFirst().version <= oldest.version || writes > MAX_WRITES)) {
+                && (oldest == null || releases.getFirst().version <= oldest.version || writes > MAX_RETAINED_WRITES)) {
             writes -= releases.removeFirst().writes.size();
         }
     }
