@@ -11,6 +11,7 @@ public class Chain {
     public static class Branch {
         private Chain chain;
         private int sales;
+        private Chain partner;
 
         public int sales() {
             synchronized (chain) { return sales; }
@@ -19,6 +20,10 @@ public class Chain {
         public void sell() {
             synchronized (chain) { sales++; }
         }
+
+        public void partner(Chain other) { partner = other; }
+
+        public void refer() { partner.branches.get(0).sell(); }
 
         public void visit() { chain.visits.incrementAndGet(); }
     }

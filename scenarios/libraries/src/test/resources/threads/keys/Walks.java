@@ -9,8 +9,12 @@ import org.library.*;
 
 /** Calls that walk over an unwoven graph and fail. The counter is watched only once a call reads it. */
 public class Walks {
+    /** Gives a call the partner without a read of its field. */
+    private static Chain unread;
+
     private final List<AtomicInteger> counters = new ArrayList<>(List.of(new AtomicInteger()));
     private final Chain chain;
+    private final Chain partner = new Chain(1);
 
     Walks(int size) { chain = new Chain(size); }
 
@@ -38,6 +42,14 @@ public class Walks {
         for (Chain.Branch each : chain.branches()) each.sell();
     }
 
+    void refer(Chain other) {
+        total();
+        Chain.Branch branch = chain.branches().get(2);
+        branch.partner(other);
+        branch.refer();
+        branch.partner(null);
+    }
+
     void link() { chain.countWith(counters.get(0)); }
 
     private static void onOtherThread(Runnable task) { CompletableFuture.runAsync(task).join(); }
@@ -47,8 +59,9 @@ public class Walks {
         Set<String> results = new TreeSet<>();
         for (int i = 0; i < 40; i++) {
             Walks walks = new Walks(i % 4 == 0 ? 100 : 3);
+            unread = walks.partner;
             walks.attempt(work);
-            results.add(walks.total() + " sales, " + walks.counters.get(0) + " visits");
+            results.add(walks.total() + walks.partner.branches().get(0).sales() + " sales, " + walks.counters.get(0) + " visits");
         }
         System.out.println(name + ": " + results);
     }
@@ -64,6 +77,11 @@ public class Walks {
             it.sellAll();
             it.link();
             it.chain.branches().get(2).visit();
+        });
+        print("unread partner", it -> it.refer(unread));
+        print("partner with a counter", it -> {
+            it.refer(it.partner);
+            it.partner.countWith(it.counters.get(0));
         });
         print("other's visit", it -> {
             it.total();

@@ -52,6 +52,9 @@ final class CallUses {
     /** An amount of work that keeps a window open. */
     private static final long PINNED = Long.MAX_VALUE / 2;
 
+    /** The method of the window that a walk has shared, which ends like that of a group. */
+    private static final String WALK = "walk";
+
     /** The methods of maps and caches that write only the key in their first argument. */
     private static final Set<String> KEYED = Set.of(
             "put",
@@ -71,11 +74,14 @@ final class CallUses {
     private final AliasSearch aliases = new AliasSearch(this);
     private long clock;
 
-    /** The slots that the shared window of a walk covers. */
-    private List<WatchedSlot> walked = List.of();
+    /** The slots of the {@linkplain WatchedObject#isWalkable walkable} objects. */
+    private final ArrayList<WatchedSlot> walkable = new ArrayList<>(0);
 
-    /** Whether a watched object is concurrent. Opaque code may link it into a group, whose windows then matter. */
-    private boolean watchesConcurrent;
+    /** How many of them the shared window covers. */
+    private int walked;
+
+    /** Whether each call needs its own window again; see {@link #endWalk}. */
+    private boolean hasWalkEnded;
 
     /** A one-entry cache: the last class of a receiver whose only trait is {@link ThreadTraits#OPAQUE}. */
     private @Nullable Class<?> lastOpaque;
@@ -188,11 +194,6 @@ final class CallUses {
         } finally {
             UndoLog.resume(paused);
         }
-        if (watchesConcurrent && !walked.isEmpty() && !isInOpaque) { // A running method may still write.
-            windows.add(new Window(walked, "", null, null));
-            closeFrom(windows.size() - 1);
-            walked = List.of();
-        }
         snapshot.watchedAt = ++clock;
         WatchedObject root = find(snapshot.root());
         if (root != null) {
@@ -211,7 +212,9 @@ final class CallUses {
                 : !has(traits, TRACKED_COLLECTION)) {
             WatchedObject created = new WatchedObject(copy);
             watched.put(object, created);
-            watchesConcurrent |= created.traits.isConcurrent() || created.traits.isMeter();
+            if (created.traits.isConcurrent() || created.traits.isMeter()) {
+                endWalk();
+            }
             if (has(traits, VIEW)) {
                 views = views == null ? new WatchedViews() : views;
                 views.add(created);
@@ -485,6 +488,9 @@ final class CallUses {
         if (target.isPinned || member.equals("getIfPresent") || member.equals("asMap")) {
             return;
         }
+        if (target.isWalkable) {
+            endWalk(); // No barrier reports the object that is stored.
+        }
         target.isRead = true;
         WatchedSlot ofKey =
                 key != null && target.map != null && KEYED.contains(member) ? target.slotOf(key, ++clock) : null;
@@ -518,12 +524,8 @@ final class CallUses {
         List<WatchedSlot> slots = new ArrayList<>();
         long size = 0;
         root.group = groupOf(root);
-        // A rollback restores the fields of a woven member one by one, as its windows have found them.
-        boolean mayBeWalked = root.isRead
-                && !watchesConcurrent
-                && root.group.stream().noneMatch(each -> each.object instanceof Tracked);
+        noteWalkable(root.group, root.isRead);
         for (WatchedObject each : root.group) {
-            each.readGroup = mayBeWalked ? root.group : each.readGroup;
             slots.addAll(each.allSlots(++clock));
 
             size += each.slots.get(0).last.size();
@@ -534,20 +536,38 @@ final class CallUses {
         }
     }
 
-    /** Returns whether the shared window of a walk covers an object, and extends that window if it may. */
-    private boolean joinsWalk(WatchedObject member) {
-        if (member.readGroup == null || watchesConcurrent || !aliases.isIncomplete() || member.work >= PINNED) {
-            return false;
-        }
-        if (!member.isWalked) {
-            walked = walked.isEmpty() ? new ArrayList<>() : walked;
-            for (WatchedObject each : member.readGroup) {
-                each.isWalked = true;
-                walked.addAll(each.slots);
-                open(each.slots);
+    private void noteWalkable(List<WatchedObject> group, boolean isRead) {
+        for (WatchedObject each : group) {
+            if (each.object instanceof Tracked || !(isRead || each.isWalkable)) {
+                endWalk();
+            } else if (!each.isWalkable && !hasWalkEnded) {
+                each.isWalkable = true;
+                walkable.addAll(each.slots);
             }
         }
-        return true;
+    }
+
+    /** Returns whether the shared window covers an object. It covers all walkable ones, since a method may link them. */
+    private boolean joinsWalk(WatchedObject member) {
+        boolean joins = member.isWalkable && !hasWalkEnded && aliases.isIncomplete() && member.work < PINNED;
+        if (joins && walked < walkable.size()) {
+            open(walkable.subList(walked, walkable.size()));
+            walked = walkable.size();
+        }
+        return joins;
+    }
+
+    /**
+     * Ends the shared window, because a group may now get a member whose windows decide about its rollback: one that is
+     * concurrent or woven, or that the call has not read.
+     */
+    private void endWalk() {
+        hasWalkEnded = true;
+        if (walked > 0) {
+            windows.add(new Window(walkable.subList(0, walked), WALK, null, null));
+            walked = 0;
+            closeFrom(windows.size() - 1);
+        }
     }
 
     private void pin(WatchedObject root) {
@@ -596,7 +616,9 @@ final class CallUses {
         try {
             for (int i = windows.size() - 1; i >= count; i--) {
                 // An opaque caller may still receive the object of a group, so that window ends with the caller.
-                if (!isInOpaque || windows.get(i).group == null) {
+                if (!isInOpaque
+                        || (windows.get(i).group == null
+                                && !windows.get(i).method.equals(WALK))) {
                     close(windows.remove(i));
                 }
             }
@@ -697,8 +719,10 @@ final class CallUses {
         if (isActive || !windows.isEmpty()) {
             isActive = false;
             scanWork = 0;
-            walked = List.of();
-            watchesConcurrent = false;
+            walkable.clear();
+            walkable.trimToSize();
+            walked = 0;
+            hasWalkEnded = false;
             windows.clear();
             views = null;
             isOversized |= watched.size() > SMALL;

@@ -25,6 +25,9 @@ final class CopySeparation {
     /** Those of them whose own changes stay too. */
     private final Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
+    /** Those that are left with a foreign change. Groups overlap, and all must be judged by this same evidence. */
+    private final Set<WatchedObject> changedByOthers = new HashSet<>(0);
+
     private @Nullable Set<Object> writtenUnseen;
 
     /** All objects that the rollback may restore; null unless an enclosing scope goes on to watch views. */
@@ -68,23 +71,22 @@ final class CopySeparation {
                 copy.watched.observe(uses.tick());
                 if (isLeft(copy.watched, copy)) {
                     left.add(object);
+                    if (copy.watched.hasForeignChange(0)) {
+                        changedByOthers.add(copy.watched);
+                    }
                 }
             }
         });
         // Without a change of another thread, no group needs to be searched for one.
-        boolean hasForeign = uses.hasUnsearchedOperands()
-                && left.stream().map(uses::find).anyMatch(each -> each != null && each.hasForeignChange(0));
-        // Groups overlap. Each must be judged by the same evidence, or the order of this table would decide.
-        Set<WatchedObject> restoredWithGroup = new HashSet<>(0);
+        boolean hasForeign = uses.hasUnsearchedOperands() && !changedByOthers.isEmpty();
         oldest.values().forEach(copy -> {
             if (copy.watched != null && copy.watched.group != null) {
-                decideOnGroup(copy.watched, copy.watched.group, copy.at, restoredWithGroup, failures);
+                decideOnGroup(copy.watched, copy.watched.group, copy.at, failures);
             }
             if (hasForeign && copy.watched != null && isUnattributed(copy.watched, copy.at)) {
                 failures.add(RestoreFailure.unattributed(copy.watched.place()));
             }
         });
-        restoredWithGroup.forEach(each -> left.remove(each.object));
         for (Touch each : touched) { // A touch may be older than the snapshot, and also has the logged fields.
             Copy copy = oldest.get(each.object);
             if (each.reported && copy != null && copy.watched != null && !copy.watched.hasForeignChange(copy.at)) {
@@ -124,11 +126,8 @@ final class CopySeparation {
 
     /** The members of a group may depend on each other, so opaque code's changes are undone in all of them or in none. */
     private void decideOnGroup(
-            WatchedObject root,
-            List<WatchedObject> group,
-            long since,
-            Set<WatchedObject> restored,
-            List<RestoreFailure> failures) {
+            WatchedObject root, List<WatchedObject> group, long since, List<RestoreFailure> failures) {
+
         boolean hasInternals =
                 !root.traits.isJdk() && root.map == null && !ThreadTraits.hasUseBarriers(root.object.getClass());
         if (!hasInternals || group.stream().noneMatch(each -> each.hasOwnChange(since))) {
@@ -140,13 +139,13 @@ final class CopySeparation {
             group.forEach(each -> kept.add(each.object));
             failures.add(RestoreFailure.inUse(root.place()));
         } else {
-            group.stream().filter(each -> !each.traits.isConcurrent()).forEach(restored::add);
+            group.stream().filter(each -> !each.traits.isConcurrent()).forEach(each -> left.remove(each.object));
         }
     }
 
     /** A field of a plain object may also change when the call reads the object, as a cached hash code does. */
     private boolean showsOtherThread(WatchedObject member, WatchedObject root, long since) {
-        return left.contains(member.object)
+        return changedByOthers.contains(member)
                 && member.hasForeignChange(since)
                 && (member.traits.isConcurrent() || member.traits.isJdk() || member == root)
                 && !uses.isLoggedArray(member.object)

@@ -60,12 +60,8 @@ final class WatchedObject {
 
     boolean isGroupOpen;
 
-    /** The group of an object that the call has read, if that group includes this one and no woven object. */
-    @Nullable
-    List<WatchedObject> readGroup;
-
-    /** Whether the shared window of a walk has been opened on this object. */
-    boolean isWalked;
+    /** Whether this object is in the group of one that the call has read, and so may share the window of a walk. */
+    boolean isWalkable;
 
     /** The time of the last search for a group that has found this object. */
     long traversal;

@@ -78,6 +78,8 @@ class ChangedKeysTest {
                         "own sales: [0 sales, 0 visits]",
                         "nested: [0 sales, 0 visits]",
                         "own sales and visit: [0 sales, 0 visits]",
+                        "unread partner: [0 sales, 0 visits]",
+                        "partner with a counter: [0 sales, 0 visits]",
                         "other's visit: [0 sales, 1 visits]",
                         "other's sale: [1 sales, 0 visits]");
     }
