@@ -14,9 +14,24 @@ import java.lang.annotation.Target;
  * <p>On a {@code transient} field, it declares that a recovery may leave the field unset, so that neither the build nor
  * verification reports that.
  *
+ * <p>On a class or interface, it declares that the objects of that type and of its subtypes are never state, wherever
+ * they are held. Their changes are not rolled back, and cause no conflict between threads. Such a class cannot have
+ * {@link Checkpointed}, {@link Journaled} or {@link Atomic}. A durable object holds it in a final field that its
+ * constructor sets, or in an ephemeral field.
+ *
+ * <pre>{@code
+ * @Ephemeral
+ * class Client {
+ *     private final AtomicLong requests = new AtomicLong();   // also counts the requests of failed calls
+ * }
+ * }</pre>
+ *
+ * <p>For a class or field of a library, add a line such as {@code reknit/ephemeral = org.acme.Engine.log} to the
+ * {@code reknit.properties} on the class path.
+ *
  * <p>A value that was saved before the field became ephemeral is dropped by the next commit or checkpoint.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.FIELD)
+@Target({ElementType.FIELD, ElementType.TYPE})
 public @interface Ephemeral {}

@@ -107,6 +107,9 @@ final class Outcome {
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
+                || code == WeaveCode.STATE_MAY_BE_SERVICE
+                || code == WeaveCode.RETRY_CHANGES_LOADED_OBJECT
+                || code == WeaveCode.EPHEMERAL_UNMATCHED
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE;
     }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassIndex;
@@ -55,6 +56,13 @@ final class BuildTracking implements TrackingDecisions.Scope {
             @Override
             public byte @Nullable [] read(String name) {
                 return files.read(name);
+            }
+
+            @Override
+            public List<byte[]> resources(String path) {
+                return folder != null && path.equals(SourceProbe.FILE)
+                        ? ClassIndex.resources(List.of(folder.resolve(path)))
+                        : List.of();
             }
 
             @Override

@@ -3,7 +3,6 @@ package dev.reknit.weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.rewrite.ChainedVisitor;
@@ -182,7 +181,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
      */
     private @Nullable Rewrite prepareRewrite(
             byte[] classFile, Weaver weaver, ClassIndex index, @Nullable BuildTracking tracking) {
-        ClassModel model = ClassModelReader.whole(classFile);
+        ClassModel model = index.whole(classFile);
         ClassPlan requested = weaver.plan(model, classFile, index);
         failOnErrors(requested.problems());
         // A woven class is not woven again, but the classes of its state may have changed since.

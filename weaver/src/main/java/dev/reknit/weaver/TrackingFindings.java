@@ -1,13 +1,19 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.select.ClassPlan;
+import dev.reknit.weaver.select.Configured;
 import dev.reknit.weaver.select.MethodPlan;
+import dev.reknit.weaver.select.StateAdvisories;
 import dev.reknit.weaver.track.Reflection;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
+import dev.reknit.weaver.track.TrackingRewriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +64,32 @@ record TrackingFindings(
             warnings.add(packageRuleWarning);
         }
         return warnings;
+    }
+
+    /** Returns the warnings about what the user should declare or split. The latter is only a hint. */
+    List<Problem> advisories(byte[] classFile, ClassIndex index, boolean hints) {
+        List<Problem> found = new ArrayList<>();
+        if (nest == null) {
+            return found;
+        }
+        found.addAll(StateAdvisories.of(plan, index, tracking::subtypes));
+        found.addAll(Configured.unmatchedEphemerals(index));
+        for (MethodModel each : hints
+                ? TrackingRewriter.withoutUseBarriers(classFile, plan.type(), nest, index)
+                : List.<MethodModel>of()) {
+            String message =
+                    "has too many calls for their writes to be told from those of other threads, so a rollback restores the atomics, queues and library objects that the call has only read; split the method if other threads change such objects";
+            found.add(new Problem(
+                    Problem.Severity.WARNING,
+                    plan.type().binaryName(),
+                    each.display(),
+                    "",
+                    null,
+                    null,
+                    message,
+                    WeaveCode.METHOD_TOO_LONG));
+        }
+        return found;
     }
 
     /** Whether the class has {@link #roles} to report: it is woven as state, now or by an earlier run. */

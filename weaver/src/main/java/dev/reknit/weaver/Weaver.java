@@ -6,7 +6,6 @@ import dev.reknit.weaver.loaded.LoadedRewriter;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.report.ClassReport;
@@ -177,7 +176,7 @@ public final class Weaver {
      * @throws ClassFileException if the class file cannot be read, or is too large once woven; nothing has changed then
      */
     public Weaving weave(byte[] classFile, ClassIndex index) {
-        ClassModel type = ClassModelReader.whole(classFile);
+        ClassModel type = index.whole(classFile);
         ClassPlan requested = plan(type, classFile, index);
         if (type.isWoven()) {
             return acceptWoven(type, requested, classFile, index);
@@ -300,6 +299,7 @@ public final class Weaver {
         List<Problem> problems = new ArrayList<>(report.problems());
         problems.addAll(findings.problemsOfStateClasses(classFile, nestPlans(index)));
         problems.addAll(findings.warningsOfClass());
+        problems.addAll(findings.advisories(classFile, index, hints));
         if (hints && findings.hasRoles()) {
             report = report.withRoles(findings.roles());
         }
@@ -342,7 +342,7 @@ public final class Weaver {
     }
 
     private Weaving weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
-        ClassModel type = ClassModelReader.whole(classFile);
+        ClassModel type = index.whole(classFile);
         if (type.isWoven()) {
             return new Weaving(null, /* alreadyWoven= */ true, reportLoaded(plan(type, classFile, index), index));
         }

@@ -108,7 +108,19 @@ final class Classes implements AutoCloseable {
 
     /** Returns an index of these classes and of the classes of the JDK and of Reknit. */
     ClassIndex index() {
-        return new ClassIndex(this::read);
+        return new ClassIndex(new ClassIndex.ClassFiles() {
+            @Override
+            public byte @Nullable [] read(String name) {
+                return Classes.this.read(name);
+            }
+
+            @Override
+            public List<byte[]> resources(String path) {
+                return ClassIndex.resources(roots.stream()
+                        .flatMap(root -> ROOTS.stream().map(below -> root.resolve(below + path)))
+                        .toList());
+            }
+        });
     }
 
     private byte @Nullable [] read(String name) {

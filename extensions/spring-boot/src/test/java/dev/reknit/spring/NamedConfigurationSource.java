@@ -57,6 +57,8 @@ final class NamedConfigurationSource {
             "Whether the ratios judge the trials of a half-open breaker, instead of its first failure.",
             PolicyOptions.IGNORE_SKIPPED,
             "Whether the exceptions in skip-on are not counted, instead of counting as successes.",
+            PolicyOptions.AFTER_CONFLICT,
+            "Whether a call is retried although a rollback within it has kept changes.",
             PolicyOptions.DISCARD_LATE_RESULT,
             "Whether a checkpointed method that returns after its timeout fails, although its changes stay.");
 

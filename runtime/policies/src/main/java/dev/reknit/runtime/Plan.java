@@ -6,6 +6,7 @@ import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.config.Overrides;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
@@ -149,6 +150,11 @@ final class Plan {
     /** Returns whether the plan has a policy that may make a second attempt. */
     boolean mayRepeat() {
         return mayRepeat;
+    }
+
+    /** Returns whether {@code Retry/afterConflict} is set. */
+    boolean retriesAfterConflict() {
+        return configured != null && configured.isSet("Retry", PolicyOptions.AFTER_CONFLICT);
     }
 
     /** Returns whether a retry after a rate limit's rejection waits for the next permit. Resilience4j's does not. */

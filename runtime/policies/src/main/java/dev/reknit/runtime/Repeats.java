@@ -1,5 +1,8 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
 import dev.reknit.TimeoutException;
@@ -37,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The marks also record a <i>rollback conflict</i>, after which a failed attempt has left changes behind. That
- * forbids a repetition even of an idempotent call.
+ * forbids a repetition, unless the call {@linkplain #toleratesConflict tolerates} it.
  */
 final class Repeats {
     private static final String DECLARE_IDEMPOTENT = "declare @Idempotent if executing the call twice is safe";
     private static final String CONFLICT = "a rollback has kept changes, because another thread wrote the same data";
-    private static final String USE_ATOMIC = "annotate the methods that write this data with @Atomic";
+    private static final String AVOID_CONFLICT =
+            "see the field in ROLLBACK_CONFLICT; if it belongs to a shared service, mark its field or class @Ephemeral; if it is data, annotate the methods that write it with @Atomic";
 
     private final Run run;
     private final Classification classification;
@@ -123,7 +127,8 @@ final class Repeats {
         }
         // An abandoned attempt may have rolled back after this one was permitted.
         if (hasConflict(/* outcome= */ null)) {
-            throw new RefusedCallException(run.method().site() + " is not repeated: " + CONFLICT + "; " + USE_ATOMIC);
+            throw new RefusedCallException(
+                    run.method().site() + " is not repeated: " + CONFLICT + "; " + AVOID_CONFLICT);
         }
         return beginAttempt(/* callee= */ null);
     }
@@ -185,8 +190,9 @@ final class Repeats {
         if (condition == Repeat.NEVER) {
             return false;
         }
-        Objection objection =
-                hasConflict(outcome) ? new Objection(CONFLICT, USE_ATOMIC) : ownObjection(condition, callee, outcome);
+        Objection objection = hasConflict(outcome)
+                ? new Objection(CONFLICT, AVOID_CONFLICT)
+                : ownObjection(condition, callee, outcome);
         if (objection == null) {
             objection = innerObjection(condition, outcome);
         }
@@ -205,7 +211,21 @@ final class Repeats {
     private boolean hasConflict(@Nullable Object outcome) {
         return mayRepeat
                 && AttemptMark.conflicts() > 0
-                && marks.hasConflict(Causes.reachable(outcome instanceof Throwable failure ? failure : null));
+                && marks.hasConflict(Causes.reachable(outcome instanceof Throwable failure ? failure : null))
+                && !toleratesConflict();
+    }
+
+    /** Asked only after {@link CallMarks#hasConflict}, which passes the conflict on to the enclosing calls. */
+    private boolean toleratesConflict() {
+        return run.plan().retriesAfterConflict() || (classification.isDeclaredIdempotent() && !hasStateAnnotation());
+    }
+
+    /** A method with a state annotation may be idempotent only because its failures are rolled back. */
+    private boolean hasStateAnnotation() {
+        return run.method() instanceof GuardedMethod method
+                && (method.annotation(Checkpointed.class) != null
+                        || method.annotation(Journaled.class) != null
+                        || method.annotation(Atomic.class) != null);
     }
 
     private String describe(@Nullable Object outcome) {

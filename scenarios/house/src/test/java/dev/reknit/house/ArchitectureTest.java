@@ -416,7 +416,7 @@ class ArchitectureTest {
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state.wrappers", Set.of());
-        arrows.put("state.fields", Set.of(""));
+        arrows.put("state.fields", Set.of("", "config"));
         arrows.put("state.keys", Set.of("state.fields"));
         arrows.put("state", Set.of("", "event", "state.fields", "state.keys", "state.wrappers", "time"));
         arrows.put("state.collections", Set.of("state", "state.keys", "state.wrappers"));

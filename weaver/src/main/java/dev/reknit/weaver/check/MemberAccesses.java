@@ -34,6 +34,9 @@ public final class MemberAccesses extends MethodVisitor {
     /** The height of the stack at each jump target and exception handler that is known so far. */
     private final Map<Label, Integer> heightsAtTargets = new HashMap<>();
 
+    /** The source of the last value of each local variable. */
+    private final Map<Integer, @Nullable Access> stored = new HashMap<>();
+
     private final Set<Label> visitedLabels = new HashSet<>();
     private final List<Handler> handlers = new ArrayList<>();
     /** The current height of the operand stack, in slots. */
@@ -58,6 +61,9 @@ public final class MemberAccesses extends MethodVisitor {
          * or a result, an {@code Integer} for a local variable, or a {@code String} for a constant; null if unknown.
          */
         public @Nullable Object origin;
+
+        /** The access that has yielded the first operand, directly or as the last value of a local variable. */
+        public @Nullable Access source;
 
         /** Whether no branch precedes this instruction, and the method has no exception handler. */
         public boolean unconditional;
@@ -119,6 +125,7 @@ public final class MemberAccesses extends MethodVisitor {
     private void add(int opcode, Use use, int popped, int pushed) {
         Access access = new Access(opcode, use);
         access.origin = origins.get(height - popped);
+        access.source = sourceOf(access.origin);
         access.unconditional = heightsAtTargets.isEmpty(); // ASM visits all handlers before the code.
         access.resultUsed = pushed > 0;
         for (Handler each : handlers) {
@@ -138,6 +145,10 @@ public final class MemberAccesses extends MethodVisitor {
         if (pushed > 0) {
             origins.put(height - pushed, access);
         }
+    }
+
+    private @Nullable Access sourceOf(@Nullable Object origin) {
+        return origin instanceof Access direct ? direct : origin instanceof Integer local ? stored.get(local) : null;
     }
 
     /** Pops {@code popped} slots, and pushes {@code pushed} slots of unknown origin. */
@@ -215,6 +226,10 @@ public final class MemberAccesses extends MethodVisitor {
             case Opcodes.ALOAD -> {
                 origins.put(height, variable);
                 height++;
+            }
+            case Opcodes.ASTORE -> {
+                stored.put(variable, sourceOf(origins.get(height - 1)));
+                adjustStack(1, 0);
             }
             case Opcodes.ILOAD, Opcodes.FLOAD -> adjustStack(0, 1);
             case Opcodes.LLOAD, Opcodes.DLOAD -> adjustStack(0, 2);

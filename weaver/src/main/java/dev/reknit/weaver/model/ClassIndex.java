@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +41,7 @@ public final class ClassIndex {
 
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
+    private final EphemeralTypes ephemerals;
 
     /** A source of class files. */
     @FunctionalInterface
@@ -97,11 +100,37 @@ public final class ClassIndex {
     /** Creates an index. */
     public ClassIndex(ClassFiles files) {
         this.files = files;
+        this.ephemerals = new EphemeralTypes(this, files);
+    }
+
+    /** Returns the declarations of what is not state. */
+    public EphemeralTypes ephemerals() {
+        return ephemerals;
+    }
+
+    /** As {@link ClassModelReader#whole}, with those declarations applied to the fields. */
+    public ClassModel whole(byte[] classFile) {
+        return ephemerals.applyTo(ClassModelReader.whole(classFile));
     }
 
     /** Returns an index of the classes that a class loader sees. A null loader stands for the bootstrap loader. */
     public static ClassIndex of(@Nullable ClassLoader loader) {
         return new ClassIndex(new Loaded(loader == null ? ClassLoader.getPlatformClassLoader() : loader));
+    }
+
+    /** Reads those of some files that exist. */
+    public static List<byte[]> resources(List<Path> files) {
+        List<byte[]> found = new ArrayList<>();
+        for (Path each : files) {
+            try {
+                if (Files.exists(each)) {
+                    found.add(Files.readAllBytes(each));
+                }
+            } catch (IOException failure) {
+                throw new UncheckedIOException("cannot read " + each, failure);
+            }
+        }
+        return found;
     }
 
     /** Reads all resources with a path from a class loader, omitting those that cannot be read. */
@@ -138,7 +167,7 @@ public final class ClassIndex {
     private Optional<ClassModel> outline(String name) {
         try {
             byte[] bytes = files.read(name);
-            return bytes == null ? Optional.empty() : Optional.of(ClassModelReader.outline(bytes));
+            return bytes == null ? Optional.empty() : Optional.of(ephemerals.applyTo(ClassModelReader.outline(bytes)));
         } catch (RuntimeException | LinkageError unreadable) {
             return Optional.empty();
         }

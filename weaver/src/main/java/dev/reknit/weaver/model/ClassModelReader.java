@@ -195,7 +195,7 @@ public final class ClassModelReader extends ClassVisitor {
             int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
         expect(!name.isEmpty() && Descriptor.isOfField(descriptor), name, descriptor);
         List<AnnotationModel> memberAnnotations = new ArrayList<>();
-        fields.add(new FieldModel(access, name, descriptor, signature, value, memberAnnotations));
+        fields.add(new FieldModel(access, name, descriptor, signature, value, memberAnnotations, /* declarer= */ null));
         return new FieldVisitor(api) {
             @Override
             public AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param signature the generic signature; null if there is none
  * @param constant the value of a constant; null for other fields
+ * @param declarer null if only an annotation of the field itself can make it ephemeral
  */
 public record FieldModel(
         int access,
@@ -18,8 +19,13 @@ public record FieldModel(
         String descriptor,
         @Nullable String signature,
         @Nullable Object constant,
-        List<AnnotationModel> annotations)
+        List<AnnotationModel> annotations,
+        EphemeralTypes.@Nullable Declarer declarer)
         implements FieldRole.Declaration {
+
+    FieldModel declaredBy(EphemeralTypes.Declarer type) {
+        return new FieldModel(access, name, descriptor, signature, constant, annotations, type);
+    }
 
     /** Returns the role that the field has in a woven class. */
     public FieldRole role() {
@@ -39,7 +45,16 @@ public record FieldModel(
 
     @Override
     public boolean isEphemeral() {
-        return annotation("Ldev/reknit/Ephemeral;").isPresent();
+        return hasEphemeralAnnotation() || isEphemeralByDeclaration();
+    }
+
+    public boolean hasEphemeralAnnotation() {
+        return annotation(EphemeralTypes.ANNOTATION).isPresent();
+    }
+
+    /** Returns whether the field is ephemeral without an annotation of its own. */
+    public boolean isEphemeralByDeclaration() {
+        return declarer != null && !hasEphemeralAnnotation() && declarer.excludes(this);
     }
 
     @Override

@@ -172,6 +172,16 @@ public final class InjectedFields {
         return false;
     }
 
+    /** Returns whether an annotation asks a container to set a field. */
+    public static boolean hasInjectionAnnotation(FieldModel field) {
+        return hasAny(field.annotations(), INJECTION_ANNOTATIONS);
+    }
+
+    /** Returns whether Spring creates the objects of a class. */
+    public static boolean isComponent(ClassModel type) {
+        return hasAny(type.annotations(), COMPONENTS);
+    }
+
     /** Returns whether a field was found to be injected, now or when its class was woven. */
     static boolean isMarked(FieldModel field) {
         return field.annotation(EPHEMERAL).orElse(null) == IMPLIED

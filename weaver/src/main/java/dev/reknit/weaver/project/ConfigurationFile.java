@@ -29,7 +29,7 @@ record ConfigurationFile(Configured settings, List<Problem> problems) {
         }
         try {
             PropertiesFile file = PropertiesFile.read(NAME, content);
-            Configured settings = Configured.of(file.settings());
+            Configured settings = Configured.of(file.withoutDeclarations());
             List<Problem> problems = new ArrayList<>(settings.problems());
             if (!file.doubt().isEmpty()) {
                 problems.add(Problem.at(NAME, Problem.Severity.WARNING, file.doubt()));

@@ -10,6 +10,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.WeaveReport;
+import dev.reknit.weaver.select.Configured;
 import dev.reknit.weaver.track.CoveredBodies;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackingDecisions;
@@ -78,6 +79,7 @@ public final class ProjectWeaver {
     }
 
     private WovenProject run(ClassPath classPath) throws IOException {
+        addToReport(Configured.unmatchedEphemerals(index));
         survey();
         classes.forEach((file, content) -> {
             if (filter.matches(file)) {

@@ -24,7 +24,14 @@ final class Verdict {
             WeaveCode.STATE_MODULE_UNWOVEN,
             WeaveCode.STATE_CONSTANT_UNEQUAL,
             WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
-            WeaveCode.WORKFLOW_CALL_REJECTED);
+            WeaveCode.WORKFLOW_CALL_REJECTED,
+            WeaveCode.STATE_LIBRARY_FIELD,
+            WeaveCode.STATE_EMPTY,
+            WeaveCode.STATE_BEHIND_SUPERTYPE,
+            WeaveCode.STATE_MAY_BE_SERVICE,
+            WeaveCode.EPHEMERAL_UNMATCHED,
+            WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
+            WeaveCode.METHOD_TOO_LONG);
 
     private final WovenProject project;
     private final WeaveOptions options;

@@ -5,6 +5,7 @@ import dev.reknit.weaver.check.HarmlessCalls;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -29,7 +30,9 @@ import net.bytebuddy.jar.asm.Opcodes;
  */
 final class ConcurrentWrites {
     private static final Pattern CONCURRENT = Pattern.compile("java/util/(Collections\\.synchronized|concurrent/"
-            + "(atomic/|locks/|Concurrent|CopyOnWrite|Semaphore|\\w*(Queue|Deque)))");
+            + "(atomic/|locks/|Concurrent|Semaphore|\\w*(Queue|Deque)))");
+
+    private static final String COPY_ON_WRITE = "java/util/concurrent/CopyOnWrite";
 
     /** Limits the search in large object graphs. */
     private static final int MAX_FIELDS_IN_PATH = 3;
@@ -88,8 +91,7 @@ final class ConcurrentWrites {
                     WeaveCode.STATE_WRITTEN_CONCURRENTLY,
                     subject,
                     "changes a thread-safe object that it was given, by " + String.join(", ", given)
-                            + ", and a rollback does not exclude the other threads that use it; use @Atomic here and"
-                            + " on that object's writing methods, or mark the field @Ephemeral if its changes may stay");
+                            + ", and a rollback does not exclude the other threads that use it; if it is a service, mark its class or the field @Ephemeral; if it is data, use @Atomic here and on that object's writing methods");
         }
         if (plan.durable() == null && isForThreads(type)) {
             checkPlainMethods(method.method(), subject, problems);
@@ -239,8 +241,19 @@ final class ConcurrentWrites {
                         .allMatch(each -> each.isGiven() || !each.field().equals(field.use.name()));
     }
 
-    /** Returns whether a class has a volatile field, or uses a monitor, a lock or a concurrent type. */
-    private boolean isForThreads(ClassModel of) {
+    /** Returns whether a type of the JDK is made for several threads. */
+    static boolean isConcurrent(String type) {
+        return CONCURRENT.matcher(type).lookingAt() || type.startsWith(COPY_ON_WRITE);
+    }
+
+    /**
+     * Returns whether a class has a volatile field, or uses a monitor, a lock or a concurrent type. A copy-on-write
+     * collection also allows changes during an iteration, so it does not count beside unguarded variables.
+     */
+    boolean isForThreads(ClassModel of) {
+        boolean hasVariables = of.fields().stream()
+                .anyMatch(each ->
+                        State.has(each) && !each.isFinal() && each.descriptor().length() == 1);
         return of.fields().stream()
                         .anyMatch(each ->
                                 (each.access() & Opcodes.ACC_VOLATILE) != 0 && !each.isGenerated() && !each.isStatic())
@@ -248,6 +261,7 @@ final class ConcurrentWrites {
                 || writes.accessesIn(of).values().stream()
                         .flatMap(List::stream)
                         .anyMatch(each -> each.monitor != null
+                                || (!hasVariables && each.use.owner().startsWith(COPY_ON_WRITE))
                                 || CONCURRENT
                                         .matcher(each.use.owner() + '.' + each.use.name())
                                         .lookingAt());

@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -81,6 +82,21 @@ public final class Configured {
             }
         }
         return found;
+    }
+
+    /** Returns warnings for the names of {@code reknit/ephemeral} that match nothing, once for each index. */
+    public static List<Problem> unmatchedEphemerals(ClassIndex index) {
+        return index.ephemerals().takeUnmatched().stream()
+                .map(each -> new Problem(
+                        Problem.Severity.WARNING,
+                        SourceProbe.FILE,
+                        "",
+                        "",
+                        null,
+                        null,
+                        each,
+                        WeaveCode.EPHEMERAL_UNMATCHED))
+                .toList();
     }
 
     /** Suggests the binary name if a nested class was written with a dot, as in source code; otherwise returns "". */

@@ -2,7 +2,6 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ final class InheritedChanges {
         String name = type.superName();
         try {
             byte[] classFile = name == null || RawClassFile.isPlatform(name) ? null : index.read(name);
-            return classFile == null ? null : ClassModelReader.whole(classFile);
+            return classFile == null ? null : index.whole(classFile);
         } catch (RuntimeException unreadable) {
             return null;
         }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.Classify;
+import dev.reknit.Ephemeral;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
@@ -238,6 +239,7 @@ public final class Selection {
         recorded.checkImplementations(found);
         problems.addAll(found.all());
         checkMarker(FormerNames.class, type.annotations(), null);
+        checkMarker(Ephemeral.class, type.annotations(), null);
         index.annotation(type, Type.getDescriptor(Replicated.class))
                 .ifPresent(each -> checkMarker(Replicated.class, List.of(each.annotation()), null));
         for (MethodModel each : type.methods()) {

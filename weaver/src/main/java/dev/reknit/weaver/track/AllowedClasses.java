@@ -67,7 +67,7 @@ final class AllowedClasses {
     private void follow() {
         for (String next = pending.poll(); next != null; next = pending.poll()) {
             ClassModel type = index.find(next).orElse(null);
-            if (type != null) {
+            if (type != null && !index.ephemerals().includes(next)) {
                 if (!type.local()) {
                     names.add(type.binaryName());
                 }

@@ -504,4 +504,14 @@ final class Barriers extends Operands {
     public void visitMaxs(int maxStack, int maxLocals) {
         super.visitMaxs(maxStack + BarrierEmitter.EXTRA_STACK, Math.max(maxLocals, emit.localsNeeded()));
     }
+
+    @Override
+    boolean isDeclaredEphemeral(String owner, String field) {
+        return owner.equals(openFields.type().name())
+                && openFields
+                        .type()
+                        .field(field)
+                        .filter(FieldModel::isEphemeralByDeclaration)
+                        .isPresent();
+    }
 }

@@ -5,7 +5,6 @@ import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.NestMembers.Member;
 import dev.reknit.weaver.track.TrackingDecisions.Plans;
@@ -89,7 +88,7 @@ final class NestDecider {
     private @Nullable TrackedNest decideNestByName(String name, Plans plans, Set<String> underway) {
         try {
             byte[] classFile = index.read(name);
-            return classFile == null ? null : decideNest(ClassModelReader.whole(classFile), classFile, plans, underway);
+            return classFile == null ? null : decideNest(index.whole(classFile), classFile, plans, underway);
         } catch (RuntimeException | LinkageError unreadable) {
             return null;
         }

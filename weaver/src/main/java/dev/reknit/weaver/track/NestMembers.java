@@ -2,7 +2,6 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -73,7 +72,7 @@ record NestMembers(String host, Map<String, Member> members) {
     private static @Nullable Member read(String name, ClassIndex index) {
         try {
             byte[] classFile = index.read(name);
-            return classFile == null ? null : new Member(ClassModelReader.whole(classFile), classFile);
+            return classFile == null ? null : new Member(index.whole(classFile), classFile);
         } catch (RuntimeException | LinkageError unreadable) {
             return null;
         }

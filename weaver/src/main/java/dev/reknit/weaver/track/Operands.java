@@ -232,7 +232,16 @@ abstract class Operands extends MethodVisitor {
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
         noteEscape(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
-        pushOther(writes ? 0 : slots);
+        if (opcode == Opcodes.GETFIELD && descriptor.startsWith("[") && isDeclaredEphemeral(owner, name)) {
+            push(Kind.OWN);
+        } else {
+            pushOther(writes ? 0 : slots);
+        }
+    }
+
+    /** Returns whether a declaration excludes a field, so that its array needs no barrier, as a new one does not. */
+    boolean isDeclaredEphemeral(String owner, String field) {
+        return false;
     }
 
     @Override

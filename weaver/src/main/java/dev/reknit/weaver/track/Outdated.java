@@ -175,8 +175,12 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             String whyUnsaveable = UnwovenClasses.whyUnsaveable(part, index);
             List<String> transients = isDependency(part) ? List.of() : UnwovenClasses.savedTransients(part, index);
             if (whyUnsaveable != null) {
+                if (isDependency(part) && UnwovenClasses.isRejectedAtRunTime(part, index)) {
+                    continue; // The state may have no such object.
+                }
+                String advice = isDependency(part) ? UnwovenClasses.adviceOnInitializer(part, index) : null;
                 found.add(error("has state of type " + each + ", which is not woven, and " + whyUnsaveable
-                        + "; provide a StateCodec for it" + orWeave(part)));
+                        + "; provide a StateCodec for it" + (advice == null ? orWeave(part) : ", or, " + advice)));
             } else if (!transients.isEmpty()) {
                 found.add(transientsAreState(part, transients));
             }

@@ -5,7 +5,6 @@ import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MemberReference;
@@ -144,7 +143,7 @@ final class OutsideFieldAccess {
             if (classFile == null) {
                 return false;
             }
-            ClassModel type = ClassModelReader.whole(classFile);
+            ClassModel type = index.whole(classFile);
             if (!isEligible(type, classFile, scope, plans)) {
                 return false;
             }

@@ -111,7 +111,9 @@ final class OwnedTypes {
     boolean isOwned(ClassModel type) {
         List<String> supertypes = type.supertypes();
         supertypes.removeIf(RawClassFile::isPlatform);
-        return (owned.contains(type.name()) || isAnyOwned(supertypes, index::read)) && !libraries.contains(type.name());
+        return (owned.contains(type.name()) || isAnyOwned(supertypes, index::read))
+                && !libraries.contains(type.name())
+                && !index.ephemerals().includes(type.name());
     }
 
     /** Returns whether any of the types or their supertypes is owned, or shows that the class is already woven. */

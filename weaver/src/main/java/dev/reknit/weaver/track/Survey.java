@@ -3,7 +3,6 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
@@ -109,7 +108,7 @@ public final class Survey {
     /** Registers the types in a class's state and in its workflows, and returns whether the class is checkpointed. */
     private boolean addIfCheckpointed(byte[] classFile) {
         try {
-            ClassModel type = ClassModelReader.whole(classFile);
+            ClassModel type = index.whole(classFile);
             List<MethodModel> methods = plans.checkpointed(type, classFile);
             boolean durable = plans.isDurable(type);
             saving.addWorkflowTypes(type, checkpointedTypes);

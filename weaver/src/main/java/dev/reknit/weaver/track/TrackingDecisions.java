@@ -13,6 +13,7 @@ import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.StateField;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -207,6 +208,11 @@ public final class TrackingDecisions {
     /** Returns the name and descriptor of each step that has been seen. */
     public Set<String> steps() {
         return saving.workflows().steps();
+    }
+
+    /** Returns the classes that are known to extend or implement a type directly, sorted by name. */
+    public Set<String> subtypes(String name) {
+        return new TreeSet<>(saving.subtypes().of(name));
     }
 
     /** Returns whether a class may need the {@link WorkflowRewriter}. */

@@ -121,10 +121,33 @@ public final class TrackingRewriter extends ClassVisitor {
             next.makeDurable(tracking.saved.allowlist());
         }
         // Collectors stay as they are where calls are replayed, because a hash of the tracked writes verifies a replay.
-        if (!nest.saved().isEmpty() && !next.logsCalls()) {
+        if (!nest.saved().isEmpty() && !next.logsCalls() && !tracking.isEphemeral()) {
             classFile.accept(tracking.collectors, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         }
         return tracking;
+    }
+
+    /** An ephemeral class is rewritten only because it may write the fields of tracked classes. */
+    private boolean isEphemeral() {
+        return index.ephemerals().includes(type.name());
+    }
+
+    /** Returns the methods of a class that are too long for their use barriers. */
+    public static List<MethodModel> withoutUseBarriers(
+            byte[] classFile, ClassModel type, TrackedNest nest, ClassIndex index) {
+        Scan scan = new Scan(
+                type,
+                nest,
+                new Escapes(type, nest, index),
+                new OpenFields(type, nest, index),
+                (name, descriptor) -> false);
+        OpenedClassReader.of(classFile).accept(scan, 0);
+        return type.methods().stream()
+                .filter(each -> {
+                    Scan.Found found = scan.find(each.name(), each.descriptor());
+                    return found != null && found.omitsUses();
+                })
+                .toList();
     }
 
     /** Returns a method's body with barriers, or null if it has none. */
@@ -231,7 +254,9 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Makes a method create tracked collections, except for fields outside the state. */
     private MethodVisitor withTrackedCreations(MethodVisitor next, String name, String descriptor) {
-        return plainCreations.around(creations(next, name.equals("<init>")), next, name, descriptor);
+        return isEphemeral()
+                ? next
+                : plainCreations.around(creations(next, name.equals("<init>")), next, name, descriptor);
     }
 
     /** Returns the visitor that replaces new JDK collections, followed by the one that handles {@code clone()}. */

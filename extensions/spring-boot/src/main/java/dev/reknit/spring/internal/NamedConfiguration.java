@@ -54,6 +54,7 @@ public record NamedConfiguration(
      *
      * @param enabled Whether the policy is enabled.
      * @param maxAttempts The maximum number of attempts, including the first; replaces max-retries.
+     * @param afterConflict Whether a call is retried although a rollback within it has kept changes.
      * @param abortOn The exceptions that are not retried, including subclasses; takes precedence over retry-on.
      * @param answers The exceptions that are answers of the callee, which are neither retried nor counted by a circuit
      *     breaker.

@@ -4,6 +4,7 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ObjectQueue;
+import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
@@ -111,6 +112,7 @@ public final class CallEncoding {
             }
             Object written = substitute.apply(object);
             Serializer serializer = Serializers.of(written);
+            OmittedFields.check(written, /* root= */ null, to);
             int lengthAt = to.putHead(number, to.classOf(serializer));
             serializer.write(written, to);
             to.putLengthAt(lengthAt);

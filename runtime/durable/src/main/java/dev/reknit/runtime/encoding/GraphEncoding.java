@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.RecordOutput;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.types.ObjectQueue;
+import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.ReferencePath;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.write.EditWriter;
@@ -322,6 +323,7 @@ public final class GraphEncoding {
                 long number = queue.number();
                 object = queue.take();
                 Serializer serializer = to.formOf(object.getClass()).of(object);
+                OmittedFields.check(object, firstRoot == null ? null : firstRoot.get(), to);
                 if (edits == null || !EditWriter.supports(serializer)) {
                     output.begin(number, to.classOf(serializer));
                     serializer.write(object, to);
@@ -341,14 +343,15 @@ public final class GraphEncoding {
     private StateCaptureException captureFailure(Object from, Object failed, Refusal refusal) {
         refused = from;
         Object root = firstRoot == null ? null : firstRoot.get();
-        ReferencePath path = root == null ? null : ReferencePath.find(root, failed);
-        if (path == null) {
-            path = ReferencePath.find(from, failed);
+        boolean isWhole = rewritten.isEmpty() && from == root;
+        String obstacles = root == null ? "" : ReferencePath.describeAll(root, to.types(), isWhole);
+        if (obstacles.isEmpty()) {
+            obstacles = ReferencePath.describeAll(from, to.types(), /* isWhole= */ false);
         }
         return new StateCaptureException(
-                path == null
+                obstacles.isEmpty()
                         ? failed.getClass().getName() + " refers to " + refusal.getMessage() + '.'
-                        : path.describe(refusal),
+                        : obstacles,
                 null);
     }
 }

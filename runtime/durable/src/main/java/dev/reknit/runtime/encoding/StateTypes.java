@@ -21,6 +21,7 @@ import dev.reknit.runtime.encoding.types.LibraryEntrySerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.NamedValueFields;
+import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.OwnerSerializer;
 import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -28,6 +29,7 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -512,6 +514,9 @@ public final class StateTypes {
     public StateReadException unknown(String name) {
         try {
             Class<?> type = Class.forName(name, false, loader);
+            if (Ephemerals.includes(type)) {
+                return OmittedFields.storedEphemeral(type);
+            }
             if (allowsApplicationClasses()
                     && (UnwovenParts.isUnwovenAndUnsaveable(type)
                             || (root != null && UnwovenParts.isLeftOut(type, root)))) {

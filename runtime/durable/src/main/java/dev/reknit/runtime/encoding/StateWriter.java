@@ -93,8 +93,20 @@ public class StateWriter extends ByteOutput {
             boolean isWrittenByName = (ofValue.isComparator && putByWholeName(value))
                     || (ofValue.isComparatorOrClock && putIfExcluded(value, ofValue));
             if (!isWrittenByName) {
-                ofValue.put(value, this);
+                put(value, ofValue);
             }
+        }
+    }
+
+    private void put(Object value, Serializer serializer) {
+        int reference = references;
+        try {
+            serializer.put(value, this);
+        } catch (Refusal refusal) {
+            if (trace == null || !trace.collects(refusal, reference)) {
+                throw refusal;
+            }
+            references = reference;
         }
     }
 
@@ -166,7 +178,7 @@ public class StateWriter extends ByteOutput {
 
     /** Returns whether this writer encodes call arguments, which are later read without the durable object. */
     boolean isForCall() {
-        return numbers instanceof CallNumbers;
+        return numbers instanceof CallNumbers && (trace == null || !trace.isCollecting());
     }
 
     // ---- the fields of a woven object

@@ -112,7 +112,7 @@ final class ClassPathFiles {
                 if (!file.doubt().isEmpty()) {
                     ConfigurationEvent.Doubtful.tell(name, file.doubt(), events::add);
                 }
-                Source source = Source.of(file.settings());
+                Source source = Source.of(file.withoutDeclarations());
                 if (!source.isEmpty()) {
                     into.add(source);
                 }

@@ -89,6 +89,10 @@ public record Key(String type, String method, String parameters, String policy, 
         if (SourceProbe.isStorageKey(text)) {
             return withAttributeOnly(STORE);
         }
+        if (text.equals(SourceProbe.EPHEMERAL)) {
+            throw new IllegalArgumentException(
+                    "works only in a reknit.properties on the class path, which the weaver reads too; move it to src/main/resources");
+        }
         if (OF_PROCESS.contains(text)) {
             throw new IllegalArgumentException("works only as a system property; start Java with -D" + text + "=…");
         }

@@ -277,6 +277,13 @@ public final class Overrides {
         return values;
     }
 
+    /** Returns whether {@link #options} has found a flag to be true. */
+    @Internal
+    public boolean isSet(String policy, String flag) {
+        Setting found = origins.get(policy + '/' + flag);
+        return found != null && Values.flag(found);
+    }
+
     /** Returns whether an option may be imported: neither the code nor Reknit's keys set the related attribute. */
     private boolean mayImport(
             String policy, Option option, boolean onMethod, String configuration, Supplier<Set<String>> explicit) {

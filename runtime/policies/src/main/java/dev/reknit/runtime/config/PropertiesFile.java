@@ -1,6 +1,8 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.LocationKeys;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,18 @@ public final class PropertiesFile {
     /** Returns the settings in file order, each with {@code name:line} as its origin. */
     public List<Setting> settings() {
         return settings;
+    }
+
+    /** Returns the settings of a file on the class path, without its declarations of what is not state. */
+    @Internal
+    public List<Setting> withoutDeclarations() {
+        List<Setting> others = new ArrayList<>();
+        for (Setting each : settings) {
+            if (!each.key().equals(SourceProbe.EPHEMERAL)) {
+                others.add(each);
+            }
+        }
+        return others;
     }
 
     /** Describes the text that may have been misread because the encoding was guessed; empty if there is none. */

@@ -35,6 +35,7 @@ public final class Validity {
                     PolicyOptions.TRIALS_BY_RATIO,
                     PolicyOptions.IGNORE_SKIPPED,
                     PolicyOptions.DISCARD_LATE_RESULT,
+                    PolicyOptions.AFTER_CONFLICT,
                     PolicyOptions.COUNT_REJECTIONS,
                     PolicyOptions.CAP_JITTER -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);

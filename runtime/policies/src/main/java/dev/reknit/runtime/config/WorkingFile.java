@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,7 @@ final class WorkingFile {
         Stamp before = Stamp.of(path);
         try {
             PropertiesFile file = PropertiesFile.read(path.toString(), content());
-            settings = Source.of(file.settings());
+            settings = Source.of(hasEffectiveDeclarations(file) ? file.withoutDeclarations() : file.settings());
             wasParsed = true;
             unread = null;
             if (!file.doubt().isEmpty()) {
@@ -121,5 +122,12 @@ final class WorkingFile {
         // again.
         read = before;
         seen = before;
+    }
+
+    /** Returns whether the file declares what is not state, and the working directory is on the class path. */
+    private boolean hasEffectiveDeclarations(PropertiesFile file) throws IOException {
+        return file.withoutDeclarations().size() < file.settings().size()
+                && Collections.list(ClassLoader.getSystemResources(ClassPathFiles.NAME)).stream()
+                        .anyMatch(path.toUri().toURL()::sameFile);
     }
 }

@@ -320,7 +320,7 @@ public sealed interface Event
             to.put("elements", elements);
             fix(
                     to,
-                    "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with immutable keys, or else with keys and values that are all tracked; if the state is saved, move the old value to a new field. Weave the classes of another module or library with the plugin or the agent's option state, or mark the field @Ephemeral if it needs no rollback and holds no data to save");
+                    "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with immutable keys, or else with keys and values that are all tracked; if the state is saved, move the old value to a new field. Weave the classes of another module or library with the plugin or the agent's option state. Mark the field @Ephemeral only if it holds a service, since its contents are then neither rolled back nor saved");
         }
     }
 

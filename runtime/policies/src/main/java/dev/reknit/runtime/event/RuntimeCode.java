@@ -124,7 +124,7 @@ public enum RuntimeCode implements Condition {
             WARN,
             "changes of a failed call were kept, because another thread wrote the same data",
             "method parts",
-            "check the data; annotate the methods that write it with @Atomic"),
+            "if the part belongs to a shared service, mark its field or class @Ephemeral; if it is data, check it, and annotate the methods that write it with @Atomic"),
     ROLLBACK_FAILED(
             "checkpoint",
             ERROR,

@@ -123,7 +123,7 @@ public enum StoreCode implements Condition {
             WARN,
             "final fields keep constructor values instead of saved values",
             "object fields",
-            "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral"),
+            "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral to drop those values"),
     RECOVERY_FINAL_OBJECT_REPLACED(
             WARN,
             "final object replaced, its views and listeners are stale",

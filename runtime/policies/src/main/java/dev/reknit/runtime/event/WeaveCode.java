@@ -43,7 +43,14 @@ public enum WeaveCode implements Condition {
     WORKFLOW_FAILURES_UNDECLARED("workflow with undo methods does not declare failOn"),
     WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run"),
     NESTED_CALL_NOT_ATOMIC("method changes another durable object without @Atomic"),
-    STATE_WRITTEN_CONCURRENTLY("rollback does not exclude other threads that write the same state");
+    STATE_WRITTEN_CONCURRENTLY("rollback does not exclude other threads that write the same state"),
+    STATE_LIBRARY_FIELD("field of a library cannot be rolled back or saved"),
+    STATE_EMPTY("journaled class has no state"),
+    STATE_BEHIND_SUPERTYPE("implementation of a declared type is not recovered exactly"),
+    STATE_MAY_BE_SERVICE("thread-safe object is treated as state"),
+    EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
+    RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
+    METHOD_TOO_LONG("method is too long to separate the writes of threads");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

@@ -22,6 +22,9 @@ public final class PolicyOptions {
     /** Whether a checkpointed method that returns after its timeout fails, although its changes stay. */
     public static final String DISCARD_LATE_RESULT = "discardLateResult";
 
+    /** Whether a call is retried although a rollback within it has kept changes. */
+    public static final String AFTER_CONFLICT = "afterConflict";
+
     /** Narrows {@code retryOn} or {@code failOn} to the exceptions that it accepts. */
     public static final String FAILURE_TEST = "failureTest";
 
@@ -43,6 +46,7 @@ public final class PolicyOptions {
             new Option(RESULT_TEST, Kind.IMPORTED_TEST, ""));
 
     private static final List<Option> OF_RETRY = List.of(
+            new Option(AFTER_CONFLICT, Kind.FLAG, ""),
             new Option(CAP_JITTER, Kind.IMPORTED_FLAG, "maxDelay"),
             new Option(FAILURE_TEST, Kind.IMPORTED_TEST, "retryOn"),
             new Option(IGNORE_TEST, Kind.IMPORTED_TEST, "abortOn"),

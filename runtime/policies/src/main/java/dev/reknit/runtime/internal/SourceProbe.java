@@ -21,6 +21,9 @@ public final class SourceProbe {
     /** The name of the configuration file, in the working directory and on the class path. */
     public static final String FILE = "reknit.properties";
 
+    /** The key that lists the classes and fields which are not state. It is read from the class path only. */
+    public static final String EPHEMERAL = "reknit/ephemeral";
+
     /** The prefix of the keys of stores. */
     public static final String STORE = "reknit.store.";
 

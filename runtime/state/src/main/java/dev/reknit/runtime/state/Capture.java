@@ -114,6 +114,9 @@ final class Capture implements Codec.References {
                     save(codec, each);
                 }
             }
+            if (failsIfUncapturable && !unsaved.isEmpty()) {
+                throw new CaptureRejection(saved, layouts).of(unsaved, reachedFrom);
+            }
             completed = true;
             return new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
         } finally {
@@ -149,7 +152,7 @@ final class Capture implements Codec.References {
         } catch (Exception | LinkageError failure) {
             String reason = "reading " + object.getClass().getName() + " threw " + failure;
             if (!found.optional()) {
-                failOrRecord(new Unsaved(object, found.place(), reason, failure));
+                unsaved.add(new Unsaved(object, found.place(), reason, failure));
             }
             return;
         } catch (Error fatal) {
@@ -242,7 +245,7 @@ final class Capture implements Codec.References {
                 pending.add(new Found(target, at, layout, referrerIsOptional));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
-                failOrRecord(new Unsaved(target, at, reason, null));
+                unsaved.add(new Unsaved(target, at, reason, null));
             }
         }
     }
@@ -253,16 +256,5 @@ final class Capture implements Codec.References {
      */
     private static boolean isEntrySet(Object object) {
         return TypeRules.isJdk(object.getClass()) && object.getClass().getName().contains("EntrySet");
-    }
-
-    private void failOrRecord(Unsaved part) {
-        if (failsIfUncapturable) {
-            ObjectPath path = reachedFrom == null ? null : PathSearch.find(reachedFrom, part.object());
-            throw new StateCaptureException(
-                    (path == null ? part.place() : path) + " cannot be captured: " + part.reason()
-                            + ". Annotate the field with @Ephemeral if it is not part of the state",
-                    part.cause());
-        }
-        unsaved.add(part);
     }
 }

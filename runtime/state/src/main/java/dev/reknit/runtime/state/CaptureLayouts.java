@@ -147,6 +147,12 @@ final class CaptureLayouts {
                         field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic);
     }
 
+    /** Returns whether the user can annotate the fields of a class. */
+    boolean isOfApplication(Class<?> type) {
+        return !Libraries.isLibrary(type)
+                || Libraries.isCompiledWith(type, woven.lookupClass(), /* byPackage= */ false);
+    }
+
     private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
         OpenPackages.share(type);
         try {

@@ -12,6 +12,7 @@ import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Guarded.ResultTest;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.invoke.MethodHandles;
 import java.lang.ref.WeakReference;
@@ -58,11 +59,16 @@ record CheckpointPlan(
     /**
      * Reads the state annotation of a method.
      *
-     * @throws IllegalStateException if the method is missing, static, or not annotated
+     * @throws IllegalStateException if the method is missing, static, not annotated, or in an ephemeral class
      * @throws IllegalArgumentException if an annotation names a predicate that does not exist
      */
     static CheckpointPlan link(MethodHandles.Lookup lookup, String name, String descriptor) {
         GuardedMethod method = GuardedMethod.find(lookup, name, descriptor);
+        if (Ephemerals.includes(lookup.lookupClass())) { // AspectJ has no check at build time.
+            throw new IllegalStateException(
+                    method.site()
+                            + " has a state annotation, but its class is declared never to be state. Remove @Ephemeral, or the entry of reknit/ephemeral");
+        }
         Atomic atomic = method.annotation(Atomic.class);
         if (atomic != null) {
             return ofAtomic(lookup, method, atomic);

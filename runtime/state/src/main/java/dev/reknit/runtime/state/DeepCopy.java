@@ -10,6 +10,7 @@ import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.CopyNode.Kind;
 import dev.reknit.runtime.state.CopyNode.Member;
 import dev.reknit.runtime.state.CopyNode.Unreadable;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -404,6 +405,7 @@ final class DeepCopy {
             return !Modifier.isStatic(field.getModifiers())
                     && !field.getName().startsWith("reknit$")
                     && !field.isAnnotationPresent(Ephemeral.class)
+                    && !Ephemerals.includes(field)
                     && !field.isAnnotationPresent(Redundant.class)
                     && field.trySetAccessible();
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the shortest path from an object to one of its parts. Not thread-safe. */
 final class PathSearch implements Codec.References {
     private static final int MAX_SEARCHED = 100_000;
+    private static final int MAX_SEARCHED_BY_FIELDS = 1_000;
 
     private final Deque<Reached> pending = new ArrayDeque<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -37,6 +38,20 @@ final class PathSearch implements Codec.References {
     /** Returns the path; null if the target is not among the nearest {@link #MAX_SEARCHED} objects. */
     static @Nullable ObjectPath find(Object root, Object target) {
         return search(root, each -> each == target, /* unwraps= */ false).found;
+    }
+
+    /** Like {@link #find}, but only through the fields of the nearest objects, so it takes no lock of a collection. */
+    static @Nullable ObjectPath findByFields(Object root, Object target) {
+        PathSearch search = new PathSearch(each -> each == target, /* unwraps= */ false);
+        search.reach(root, root.getClass());
+        while (search.found == null && !search.pending.isEmpty() && search.seen.size() < MAX_SEARCHED_BY_FIELDS) {
+            Reached next = search.pending.remove();
+            search.current = next.path();
+            PartLayout.of(next.object()).codecs().stream()
+                    .filter(ReflectedFields.class::isInstance)
+                    .forEach(each -> search.follow(each, next.object()));
+        }
+        return search.found;
     }
 
     /** Returns false only if none of the objects in a set is the root or one of its parts. */

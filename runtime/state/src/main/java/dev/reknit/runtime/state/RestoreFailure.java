@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 record RestoreFailure(
         ObjectPath place, String reason, @Nullable Throwable cause, boolean uncertain) {
-    private static final int MAX_LISTED = 8;
+    static final int MAX_LISTED = 8;
 
     private static final String CONFLICT =
-            "another thread has changed it since, so the failed call's changes stay; make the outer method @Atomic, and annotate every method that writes it";
+            "another thread has changed it since, so the failed call's changes stay; if it belongs to a shared service, mark its field or class @Ephemeral; if it is data, make the outer method @Atomic, and annotate every method that writes it";
 
     /** Creates the failure for a part that both the call and another thread have written. */
     static RestoreFailure conflict(ObjectPath place) {
@@ -32,7 +32,7 @@ record RestoreFailure(
     static RestoreFailure inUse(ObjectPath place) {
         return new RestoreFailure(
                 place,
-                "another thread uses it too; mark its field @Ephemeral, or use it only in @Atomic methods",
+                "another thread uses it too; mark its field @Ephemeral if it is a service, or use it only in @Atomic methods",
                 null,
                 true);
     }

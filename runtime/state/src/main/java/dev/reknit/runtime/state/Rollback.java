@@ -36,6 +36,10 @@ final class Rollback {
     @Nullable
     Separation separation;
 
+    /** The receiver of the failed call, from which a conflict is named; set before a rollback. */
+    @Nullable
+    Object receiver;
+
     /** The objects whose remaining entries are not undone: new ones, and lists in which another thread has moved elements. */
     final Set<Object> spared = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
@@ -112,7 +116,11 @@ final class Rollback {
     void conflict(Object object, @Nullable ObjectPath place) {
         Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();
         conflicts.computeIfAbsent(object, any -> {
-            RestoreFailure conflict = RestoreFailure.conflict(place != null ? place : new ObjectPath(null, type));
+            ObjectPath path = receiver != null && conflicts.size() < RestoreFailure.MAX_LISTED
+                    ? PathSearch.findByFields(receiver, object)
+                    : null;
+            RestoreFailure conflict =
+                    RestoreFailure.conflict(path != null ? path : place != null ? place : new ObjectPath(null, type));
             failures.add(conflict);
             return conflict;
         });
@@ -218,6 +226,7 @@ final class Rollback {
             damaged.clear();
         }
         separation = null;
+        receiver = null;
         left = Set.of();
         if (!spared.isEmpty()) {
             spared.clear();

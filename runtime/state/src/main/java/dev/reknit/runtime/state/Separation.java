@@ -62,6 +62,7 @@ final class Separation {
             log.uses.goBlind();
         }
         log.lastWrites.rollbackBegins();
+        log.rollback().receiver = scope.receiver();
         log.sections.unlockFrom(scope.heldLocksBefore);
         List<Section> sections = log.sections.since(scope.sectionsBefore);
         if (sections.isEmpty() && !log.uses.isWatching()) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.CapturableTypes.Kind;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.StringTokenizer;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class TypeRules {
     private static final Map<String, Rule> RULES = new HashMap<>();
 
+    private static final Rule EPHEMERAL = new Rule(Kind.SHARED, Reach.ALL, "", null);
     private static final Rule UNLISTED_JDK_CLASS =
             new Rule(Kind.REFUSED, Reach.EXACT, "a JDK class whose state is inaccessible", null);
 
@@ -169,6 +171,9 @@ final class TypeRules {
                 rule = inherited(type, Reach.JDK);
             }
             return rule != null ? rule : UNLISTED_JDK_CLASS;
+        }
+        if (Ephemerals.includes(type)) {
+            return EPHEMERAL;
         }
         // Outside the JDK only the rules for all subtypes apply, even to a class that a rule names.
         Rule rule = inherited(type, Reach.ALL);

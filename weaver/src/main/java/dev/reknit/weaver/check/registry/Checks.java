@@ -88,5 +88,9 @@ public final class Checks {
         if (Shape.fits(subject, problems) && check != null) {
             check.check(subject, problems);
         }
+        Class<?> type = subject.annotation().type();
+        if (type == Checkpointed.class || type == Journaled.class || type == Atomic.class) {
+            EphemeralCheck.checkAbsent(subject, problems);
+        }
     }
 }

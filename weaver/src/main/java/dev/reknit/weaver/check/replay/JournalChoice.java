@@ -4,6 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
@@ -13,6 +14,7 @@ import dev.reknit.weaver.check.state.UncapturableFields;
 import dev.reknit.weaver.check.state.UnsaveableState;
 import dev.reknit.weaver.check.state.UnsupportedState;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
@@ -201,8 +203,13 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             // A codec may be able to save the field, or the class that declares it.
             if (!fields.isEmpty()
                     && durable.index().services(StateCodec.class.getName()).isEmpty()) {
-                return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields)
-                        + "); give them values that can be saved, or make them @Ephemeral if they hold no data";
+                String remedy =
+                        Application.of(durable.index(), durable.type().name()).has(each.name())
+                                ? "give them values that can be saved, or make them @Ephemeral if they hold no data"
+                                : EphemeralSetting.advice(
+                                        each.binaryName(), fields.iterator().next());
+                return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields) + "); "
+                        + remedy;
             }
         }
         return UnsupportedState.of(durable, state).reasonToKeepReplay();

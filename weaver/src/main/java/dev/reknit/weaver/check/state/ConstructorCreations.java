@@ -2,7 +2,6 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -91,7 +90,7 @@ final class ConstructorCreations extends MethodVisitor {
     /** Reads a class again, because the models of the index lack the method bodies, and so the field writes. */
     private static ClassModel withMethodBodies(ClassModel type, ClassIndex index) {
         byte[] classFile = index.read(type.name());
-        return classFile == null ? type : ClassModelReader.whole(classFile);
+        return classFile == null ? type : index.whole(classFile);
     }
 
     @Override

@@ -1,18 +1,22 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.FailureLists;
+import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /** Validates {@link dev.reknit.Checkpointed} on a class. The types in the class's state are validated elsewhere. */
@@ -55,7 +59,40 @@ public final class DurableCheck {
         new GivenObjects(at, problems).check();
         BoundFields.check(at, problems);
         Constants.check(at, state, problems);
-        TransientFields.check(at, state, problems);
+        TransientFields.check(at, state, state, problems);
+    }
+
+    /**
+     * Extends the checks of constants and transient fields to the subtypes of the declared types, and to their state.
+     *
+     * @param reported the problems that the declared types have caused
+     */
+    public static void checkImplementations(
+            Subject at, Function<String, Set<String>> subtypes, List<Problem> reported, Problems problems) {
+        StateTypes declared = StateTypes.of(at.type(), at.index());
+        StateTypes all = StateTypes.of(at.type(), at.index());
+        List<String> pending = new ArrayList<>(declared.declared());
+        pending.remove(at.type().name()); // A durable subclass is checked by itself.
+        for (int i = 0; i < pending.size(); i++) {
+            for (String name : subtypes.apply(pending.get(i))) {
+                at.index()
+                        .find(name)
+                        .filter(each -> !at.index().ephemerals().includes(name))
+                        .ifPresent(each -> {
+                            StateTypes more = StateTypes.of(each, at.index());
+                            all.enums().addAll(more.enums());
+                            more.declared().stream().filter(all.declared()::add).forEach(pending::add);
+                        });
+            }
+        }
+        if (!all.declared().equals(declared.declared())) {
+            Problems found = new Problems();
+            Constants.check(at, all, found);
+            TransientFields.check(at, all, declared, found);
+            found.all().stream()
+                    .filter(each -> !reported.contains(each))
+                    .forEach(each -> problems.warning(WeaveCode.STATE_BEHIND_SUPERTYPE, at, each.message()));
+        }
     }
 
     /**

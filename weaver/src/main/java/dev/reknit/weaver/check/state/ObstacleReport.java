@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.types.Remedies;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.state.StateWalk.Obstacle;
 import dev.reknit.weaver.check.state.StateWalk.Step;
@@ -59,11 +60,14 @@ final class ObstacleReport {
     }
 
     private void refuse(Step step, String reason, String remedy) {
+        StateWalk.LibraryField library = step.library();
         if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.displayName() + ", " + reason + ", so it cannot be "
-                            + (isStored ? "saved" : "captured") + "; " + remedy,
-                    /* certain= */ true));
+                            + (isStored ? "saved" : "captured") + "; "
+                            + (library == null ? remedy : inLibrary(library.className(), library.name(), step)),
+                    /* certain= */ true,
+                    library));
         }
     }
 
@@ -73,13 +77,14 @@ final class ObstacleReport {
                     step.path() + " is a " + step.displayName()
                             + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
                             + step.remedy(),
-                    /* certain= */ false));
+                    /* certain= */ false,
+                    step.library()));
         }
     }
 
     /** Records that a step is reported. Returns false if it is hidden, or the same field was reported before. */
     private boolean markReported(Step step) {
-        return !step.hidden() && reported.add(step.displayName() + "; " + step.remedy());
+        return !step.hidden() && reported.add(step.displayName() + "; " + step.remedy() + step.library());
     }
 
     /** Adds a JDK type to {@link #withoutSerializer} if it cannot be saved. A mere supertype needs no serializer. */
@@ -87,6 +92,17 @@ final class ObstacleReport {
         if (!step.hidden() && !step.isSupertype() && TypeVerdicts.isPlatform(name) && JdkTypes.isUnsupported(name)) {
             // A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured.
             String remedy = JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
+            if (step.library() != null) {
+                obstacles.add(new Obstacle(
+                        step.path() + " has no serializer; "
+                                + inLibrary(
+                                        step.library().className(),
+                                        step.library().name(),
+                                        step),
+                        /* certain= */ false,
+                        step.library()));
+                return;
+            }
             withoutSerializer.put(
                     step.path(),
                     step.path() + " is a " + step.displayName() + ", which has no serializer, so it cannot be saved; "
@@ -108,7 +124,17 @@ final class ObstacleReport {
         return step == null
                 ? type.simpleName() + "." + field + " " + problem + "; " + remedy
                 : step.path() + " is a " + step.displayName() + ", whose field " + field + " " + problem + "; "
-                        + remediesKeepingData(step, Remedies.UNCAPTURABLE);
+                        + "keep its data in supported types; " + inLibrary(type.binaryName(), field, step);
+    }
+
+    boolean isOfLibrary(ClassModel type) {
+        return libraryClasses.containsKey(type.name());
+    }
+
+    /** The step's own remedy would drop the whole object of the library, with all its data. */
+    private static String inLibrary(String className, String field, Step step) {
+        return "only if the whole object is a service without data, " + step.remedy() + "; "
+                + EphemeralSetting.advice(className, field);
     }
 
     /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */

@@ -78,17 +78,30 @@ public final class StateWalk {
      * State that cannot be captured or saved, described in a sentence.
      *
      * @param certain whether the problem affects every instance of the type, rather than most instances
+     * @param library the field of a library that declares the type; null if the application declares it
      */
-    public record Obstacle(String message, boolean certain) {
-        /** Reports this obstacle: as an error if it is certain, otherwise as a warning. */
+    public record Obstacle(
+            String message, boolean certain, @Nullable LibraryField library) {
+        /** Reports this obstacle: as an error if it is certain and the application's, otherwise at most as a warning. */
         public void report(Subject at, Problems problems) {
-            if (certain) {
+            if (library != null) {
+                if (certain && library.isBehindFinals()) {
+                    problems.warning(WeaveCode.STATE_LIBRARY_FIELD, at, message);
+                }
+            } else if (certain) {
                 problems.error(at, message);
             } else {
                 problems.warning(WeaveCode.STATE_MAY_HOLD_LAMBDA, at, message);
             }
         }
     }
+
+    /**
+     * A field that the user cannot annotate. It may never have a value, so the runtime decides on it.
+     *
+     * @param isBehindFinals whether it and all library fields before it are final, so that it probably has a value
+     */
+    public record LibraryField(String className, String name, boolean isBehindFinals) {}
 
     /**
      * A type that is still to be inspected.
@@ -98,24 +111,32 @@ public final class StateWalk {
      * @param displayName the declared type, as shown in messages
      * @param remedy the fix to suggest for an obstacle, which names the field or parameter to change
      * @param isSupertype whether {@code type} is only a supertype of the declared type
+     * @param library the last field of the path, if a library declares it
      */
-    record Step(String path, TypeUse type, String displayName, String remedy, boolean isSupertype, boolean hidden) {
+    record Step(
+            String path,
+            TypeUse type,
+            String displayName,
+            String remedy,
+            boolean isSupertype,
+            boolean hidden,
+            @Nullable LibraryField library) {
         Step(String path, TypeUse type, String displayName, String remedy) {
-            this(path, type, displayName, remedy, /* isSupertype= */ false, /* hidden= */ false);
+            this(path, type, displayName, remedy, /* isSupertype= */ false, /* hidden= */ false, /* library= */ null);
         }
 
         /** Returns the step for an element or a type argument of this type. */
         Step inside(String path, TypeUse type) {
-            return new Step(path, type, type.display(), remedy, /* isSupertype= */ false, hidden);
+            return new Step(path, type, type.display(), remedy, /* isSupertype= */ false, hidden, library);
         }
 
         /** Returns the step for a supertype of this type. */
         Step as(TypeUse supertype) {
-            return new Step(path, supertype, displayName, remedy, /* isSupertype= */ true, hidden);
+            return new Step(path, supertype, displayName, remedy, /* isSupertype= */ true, hidden, library);
         }
 
         Step hiddenIf(boolean more) {
-            return new Step(path, type, displayName, remedy, isSupertype, hidden || more);
+            return new Step(path, type, displayName, remedy, isSupertype, hidden || more, library);
         }
     }
 
@@ -337,8 +358,14 @@ public final class StateWalk {
             if (State.has(field) && !isFinalComparator(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);
                 String remedy = goal == Goal.RECORD || isUneditable ? step.remedy() : remedyForField(type, field);
-                Step next = new Step(step.path() + "." + field.name(), of, of.display(), remedy);
-                pending.add(next.hiddenIf(areFieldsHidden));
+                boolean isBehindFinals = field.isFinal()
+                        && (step.library() == null || step.library().isBehindFinals());
+                LibraryField library = isUneditable && !type.name().startsWith("dev/reknit/")
+                        ? new LibraryField(type.binaryName(), field.name(), isBehindFinals)
+                        : null;
+                String path = step.path() + "." + field.name();
+                pending.add(
+                        new Step(path, of, of.display(), remedy, /* isSupertype= */ false, areFieldsHidden, library));
             }
         }
     }

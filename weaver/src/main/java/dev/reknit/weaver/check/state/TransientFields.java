@@ -31,7 +31,8 @@ public final class TransientFields {
 
     private TransientFields() {}
 
-    static void check(Subject durable, StateTypes state, Problems problems) {
+    /** Checks the types of {@code state}. Those that {@code declared} lacks may be held as one of their supertypes. */
+    static void check(Subject durable, StateTypes state, StateTypes declared, Problems problems) {
         Application application = Application.of(durable.index(), durable.type().name());
         List<ClassModel> types = new TreeSet<>(state.declared())
                 .stream()
@@ -55,7 +56,12 @@ public final class TransientFields {
             }
             Set<String> unset = unset(part, application);
             unset.removeAll(serialized);
-            if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isRecreated(each, durable.type(), types)) {
+            List<String> heldAs = declared.declared().contains(each.name())
+                    ? List.of(each.name())
+                    : state.declared().stream()
+                            .filter(name -> durable.types().is(each.name(), name))
+                            .toList();
+            if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isRecreated(heldAs, durable.type(), types)) {
                 problems.warning(
                         WeaveCode.STATE_TRANSIENT_UNSET,
                         durable,
@@ -133,16 +139,16 @@ public final class TransientFields {
      * Returns whether recovery creates new instances of a class. If only final fields of the durable object refer to an
      * object, recovery restores that object in place instead, so its transient fields keep their values.
      */
-    private static boolean isRecreated(ClassModel part, ClassModel durable, List<ClassModel> types) {
-        String descriptor = "L" + part.name() + ";";
-        Predicate<FieldModel> isRestoredInPlace =
-                each -> each.isFinal() && each.descriptor().equals(descriptor);
+    private static boolean isRecreated(List<String> heldAs, ClassModel durable, List<ClassModel> types) {
+        List<String> descriptors = heldAs.stream().map(each -> "L" + each + ";").toList();
+        Predicate<FieldModel> isRestoredInPlace = each -> each.isFinal() && descriptors.contains(each.descriptor());
         Stream<FieldModel> otherStateFields = types.stream()
                 .flatMap(type -> type.fields().stream()
                         .filter(each -> State.has(each)
                                 && !(type.name().equals(durable.name()) && isRestoredInPlace.test(each))));
         // The generic signature is searched too, so that a List<Part> counts as a reference to the part.
         return durable.fields().stream().noneMatch(isRestoredInPlace)
-                || otherStateFields.anyMatch(each -> (each.descriptor() + each.signature()).contains(descriptor));
+                || otherStateFields.anyMatch(
+                        each -> descriptors.stream().anyMatch((each.descriptor() + each.signature())::contains));
     }
 }

@@ -58,6 +58,9 @@ record TypeVerdicts(Types types) {
     /** Returns why objects of a class cannot be saved, as a relative clause; null if no reason is known. */
     @Nullable
     String whyNotSaved(String name) {
+        if (types.index().ephemerals().includes(name)) {
+            return "which is declared not to be state";
+        }
         if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
             return name.endsWith("Cache") ? "which is a cache" : null;
         }
@@ -77,6 +80,9 @@ record TypeVerdicts(Types types) {
      * whose subtypes are all rejected.
      */
     Verdict ofCapture(String name) {
+        if (types.index().ephemerals().includes(name)) {
+            return new Verdict(Kind.SHARED, "");
+        }
         Verdict own = CapturableTypes.verdict(Display.dotted(name));
         if (own.kind() != Kind.UNKNOWN || !isPlatform(name)) {
             return own;

@@ -12,6 +12,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +52,13 @@ public record UnsupportedState(
         Set<String> failingOnceSet = new LinkedHashSet<>();
         addTypesWithoutSerializer(durable, walk.report(), alwaysFailing, failingOnceSet);
         for (ClassModel each : state) {
-            addUnsaveableCreations(durable, each, walk.report(), alwaysFailing, failingOnceSet);
+            // The runtime decides on a library's class of which the state may have no object.
+            addUnsaveableCreations(
+                    durable,
+                    each,
+                    walk.report(),
+                    alwaysFailing,
+                    walk.report().isOfLibrary(each) ? otherFindings : failingOnceSet);
             addIfWeavingIsMissing(each, index, otherFindings);
         }
         return new UnsupportedState(
@@ -109,7 +116,7 @@ public record UnsupportedState(
             ClassModel type,
             ObstacleReport report,
             Set<String> alwaysFailing,
-            Set<String> failingOnceSet) {
+            Collection<String> failingOnceSet) {
         ClassIndex index = durable.index();
         for (Creation creation : ConstructorCreations.of(type, index)) {
             String problem = describeIfUnsaveable(type, creation, index, report);

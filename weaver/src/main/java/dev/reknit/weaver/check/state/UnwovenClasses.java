@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
@@ -81,7 +82,7 @@ public final class UnwovenClasses {
                     ? "whose serialized form ignores @Ephemeral and @AfterRecovery"
                     : null;
         }
-        if (needsInitializers(type, index)) {
+        if (adviceOnInitializer(type, index) != null) {
             return "whose transient fields recovery would neither restore nor initialize";
         }
         // The remaining reasons are values that a constructor creates. The runtime supports the known libraries by
@@ -100,7 +101,7 @@ public final class UnwovenClasses {
     }
 
     private static boolean hasAnnotationsThatFormIgnores(ClassModel type) {
-        return type.fields().stream().anyMatch(each -> !each.isTransient() && each.isEphemeral())
+        return type.fields().stream().anyMatch(each -> !each.isTransient() && each.hasEphemeralAnnotation())
                 || type.methods().stream()
                         .anyMatch(each ->
                                 each.annotation(TransientFields.AFTER_RECOVERY).isPresent());
@@ -175,9 +176,10 @@ public final class UnwovenClasses {
     }
 
     private static boolean isUnsaveable(FieldModel field) {
-        return field.isEphemeral()
-                || !State.isData(field)
-                || UTILITY_TYPES.matcher(field.descriptor()).matches();
+        return !field.isEphemeralByDeclaration()
+                && (field.isEphemeral()
+                        || !State.isData(field)
+                        || UTILITY_TYPES.matcher(field.descriptor()).matches());
     }
 
     /** Returns whether an initializer assigns null, 0 or false. */
@@ -185,13 +187,30 @@ public final class UnwovenClasses {
         return initializer.code().stream().allMatch(each -> RESETTING.contains(each.opcode()));
     }
 
-    /** Returns whether a serializable class has transient fields that only its constructor initializes. */
-    private static boolean needsInitializers(ClassModel type, ClassIndex index) {
-        return isConcrete(type)
-                && isSerializable(type, index)
-                && unwovenHierarchy(type, index).stream()
-                        .flatMap(each -> TransientInitializers.of(each, index).values().stream())
-                        .anyMatch(each -> !isReset(each));
+    /** Returns the advice on a transient field of a serializable class that only its constructor sets; null for none. */
+    public static @Nullable String adviceOnInitializer(ClassModel type, ClassIndex index) {
+        if (!isConcrete(type) || !isSerializable(type, index)) {
+            return null;
+        }
+        for (ClassModel declarer : unwovenHierarchy(type, index)) {
+            for (Map.Entry<String, Initializer> each :
+                    TransientInitializers.of(declarer, index).entrySet()) {
+                if (!isReset(each.getValue())
+                        && declarer.field(each.getKey())
+                                .filter(FieldModel::isEphemeralByDeclaration)
+                                .isEmpty()) {
+                    return EphemeralSetting.advice(declarer.binaryName(), each.getKey());
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the runtime rejects the objects of a class that is {@linkplain #whyUnsaveable unsaveable}. */
+    public static boolean isRejectedAtRunTime(ClassModel type, ClassIndex index) {
+        return !SerialForms.isDefined(type, index)
+                && adviceOnInitializer(type, index) == null
+                && type.fields().stream().noneMatch(FieldModel::hasEphemeralAnnotation);
     }
 
     /** Returns whether a class that is not serializable has transient fields, and all are {@link #isDerived}. */

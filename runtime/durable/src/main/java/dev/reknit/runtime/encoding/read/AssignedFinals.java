@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Verification;
@@ -97,7 +98,10 @@ final class AssignedFinals {
         if (needsReadResolve || (isGenerated && saved.isFixed())) {
             // The constructed object cannot be filled, and must not stay. A fixed object is one that cannot change.
             replacedSlots.set(slot);
-            afterFinals.add(() -> Instances.set(field, holder, loader.object(number)));
+            afterFinals.add(() -> {
+                OmittedFields.copy(Instances.get(field, holder), loader.object(number));
+                Instances.set(field, holder, loader.object(number));
+            });
         } else if (isGenerated) {
             generatedSlots.set(slot); // The object is filled, and then all its own final fields count as generated.
         } else if (saved.isFixed() && saved.kind() != Kind.OBJECT && Verification.isOn()) {

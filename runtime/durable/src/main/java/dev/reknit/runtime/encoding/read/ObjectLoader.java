@@ -26,6 +26,7 @@ import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.GeneratedSubclassSerializer;
 import dev.reknit.runtime.encoding.types.NamedValueLookup;
+import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -434,6 +435,7 @@ public final class ObjectLoader implements ReadContext {
      */
     @Override
     public boolean claimAsState(int holderSlot, @Nullable Object existing) {
+        OmittedFields.checkNotEphemeral(existing);
         if (existing instanceof Saveable
                 && SaveableSerializer.isInjected(existing)
                 && slots.objects[holderSlot] == root) {

@@ -21,6 +21,7 @@ import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Monitor;
+import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.InstanceLock;
@@ -401,6 +402,7 @@ final class RecoveredFinals {
                 copyUnsaved(constructed, recovered);
             }
         }
+        OmittedFields.copy(constructed, recovered);
         set(field, holder, recovered);
     }
 

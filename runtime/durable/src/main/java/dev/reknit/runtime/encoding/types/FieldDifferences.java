@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -41,7 +42,10 @@ public final class FieldDifferences {
                 to.accept(new Difference(
                         Effect.UNREAD,
                         type.descriptor.name() + '.' + name,
-                        "The field is no longer saved. To keep its value, remove transient or @Ephemeral."));
+                        "The field is no longer saved. To keep its value, remove "
+                                + (Ephemerals.includes(unsaved)
+                                        ? "the entry of reknit/ephemeral, or @Ephemeral from the class."
+                                        : "transient or @Ephemeral.")));
             }
         }
         Class<?> now = resolved.serializer(types).type();

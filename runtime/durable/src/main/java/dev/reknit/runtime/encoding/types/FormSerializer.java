@@ -58,7 +58,7 @@ public final class FormSerializer extends Serializer {
             contents = FormWriter.write(object, to.types());
         } catch (IOException | RuntimeException failure) {
             throw to.refusal("a " + type().getName() + ", whose serialized form cannot be saved (" + failure
-                    + "): copy its contents into a supported type, or mark the field @Ephemeral");
+                    + "): copy its contents into a supported type, or mark the field @Ephemeral if it holds no data");
         }
         contents.forEach(to::putReference);
     }

@@ -21,7 +21,7 @@ public final class GeneratedSubclassSerializer extends Serializer {
         this.refused = new RefusedSerializer(
                 type,
                 "which a container generated as a subclass of " + woven.type().getName()
-                        + ": refer to an object of that class, or mark the field @Ephemeral");
+                        + ": refer to an object of that class, or mark the field @Ephemeral if it holds no data");
     }
 
     /** Returns the serializer that restores state into an existing object. */

@@ -1,31 +1,46 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the path to a value that cannot be saved, by encoding the graph again and recording each reference. */
+/** Finds the paths to the values that cannot be saved, by encoding the graph again and recording each reference. */
 public final class ReferencePath {
+    /** Limits the work for a collection that is full of such values. */
+    private static final int MAX_REFUSALS = 10_000;
+
     /** One step for each object that the writer has queued, in the order of the queue. */
     private final List<Step> steps = new ArrayList<>();
 
-    private final Deque<String> names = new ArrayDeque<>();
+    /** The message for each field that leads to such values; null if the writer is to throw instead. */
+    private @Nullable Map<Object, String> messages;
+
+    /** The objects that recovery fills in place, in which alone a library's field can be declared ephemeral. */
+    private Set<Object> constructed = Set.of();
+
+    /** False if only changes were written. A field that merely leads to the value then has saved data. */
+    private boolean isWhole;
+
+    private int refusals;
     /** The index in {@link #steps} of the object that is being encoded. */
     private int current = -1;
-
-    /** Names the last field of the path and its record; null unless that field is a record component. */
-    private @Nullable String component;
 
     /**
      * The reference through which an object was first reached.
@@ -41,78 +56,136 @@ public final class ReferencePath {
     }
 
     /**
-     * Returns the path to a value that cannot be saved, or null if {@code from} does not lead to it.
+     * Describes the unsaveable values that an object leads to, in one line for each field; empty if there are none.
      *
-     * @param failed the object whose encoding has failed: the value itself, or its holder
+     * @param types the classes that can be read back; null for any
+     * @param isWhole whether the failed encoding was that of the whole state
      */
-    public static @Nullable ReferencePath find(Object from, Object failed) {
+    public static String describeAll(Object root, @Nullable StateTypes types, boolean isWhole) {
+        Map<Object, String> messages = new LinkedHashMap<>();
         ReferencePath trace = new ReferencePath();
-        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        trace.messages = messages;
+        trace.constructed = OmittedFields.constructed(root);
+        trace.isWhole = isWhole;
+        ClassTable classes = new ClassTable();
+        if (types != null) {
+            classes.allow(types);
+        }
+        StateWriter to = new StateWriter(classes, new CallNumbers());
         to.trace(trace);
-        to.putObject(from);
-        ObjectQueue queue = to.queue();
-        while (!queue.isEmpty()) {
-            Object object = queue.take();
+        to.putObject(root);
+        while (!to.queue().isEmpty() && trace.refusals < MAX_REFUSALS) {
             trace.current++; // The writer adds a step for each object that it queues, so both have the same order.
-            boolean isWritten = write(object, to);
-            if (object == failed) {
-                Step reachedBy = trace.steps.get(trace.current);
-                // If writing stopped at a reference, the path ends there. Otherwise it ends at this object.
-                boolean isValueItself = isWritten || to.references() == 0;
-                return isValueItself
-                        ? trace.endAt(reachedBy.from, reachedBy.reference)
-                        : trace.endAt(trace.current, to.references());
+            trace.write(to.queue().take(), root, to);
+        }
+        return String.join("\n", messages.values());
+    }
+
+    private void write(Object object, Object root, StateWriter to) {
+        to.cutTo(0);
+        to.references(0);
+        to.given(false);
+        try {
+            to.putClass(Serializers.of(object));
+            OmittedFields.check(object, root, to);
+            Serializers.of(object).write(object, to);
+        } catch (Refusal refusal) {
+            add(refusal, steps.get(current));
+        }
+    }
+
+    /** Records a refused reference of the current object. Returns false if the writer is to throw instead. */
+    public boolean collects(Refusal refusal, int reference) {
+        add(refusal, new Step(refusal, current, reference));
+        return isCollecting();
+    }
+
+    /** Returns whether the writer repeats the encoding of a state, to find all its obstacles. */
+    public boolean isCollecting() {
+        return messages != null;
+    }
+
+    private void add(Refusal refusal, Step last) {
+        if (messages == null || refusals++ >= MAX_REFUSALS) {
+            return;
+        }
+        Step named = nearest(
+                last, holder -> holder instanceof Record || OmittedFields.hasFields(Serializers.of(holder.getClass())));
+        if (named == null || !isOfLibrary(named)) {
+            Object key = named == null ? "" : List.of(holder(named).getClass(), named.reference);
+            messages.computeIfAbsent(key, any -> path(last) + " refers to " + withRemedy(refusal, named, last));
+            return;
+        }
+        Step declarable = nearest(last, constructed::contains);
+        Field field = declarable != null && isOfLibrary(declarable) && (isWhole || declarable == last)
+                ? field(declarable)
+                : null;
+        String remedy = field == null
+                ? "it is inside a library's object; keep it out of that object, or provide a StateCodec for a class on this path. A field of a library can be declared ephemeral only if final fields lead to its object"
+                : (declarable == last ? "" : "keep it out of that object, or, ")
+                        + EphemeralSetting.advice(field.getDeclaringClass().getName(), field.getName());
+        String found = String.valueOf(refusal.getMessage());
+        // The serializer's advice to annotate the field would drop the whole object of the library.
+        String reason = found.replaceFirst(": [^:]*@Ephemeral.*", "");
+        messages.computeIfAbsent(
+                field != null ? field : reason, any -> path(last) + " refers to " + reason + "; " + remedy);
+    }
+
+    /** Returns the last step of a path whose holder passes a test; null if there is none. */
+    private @Nullable Step nearest(Step last, Predicate<Object> test) {
+        for (Step each = last; each.from >= 0; each = steps.get(each.from)) {
+            if (test.test(holder(each))) {
+                return each;
             }
         }
         return null;
     }
 
-    /** Writes one object from a reset writer, which then has counted its references. Returns false at a refusal. */
-    private static boolean write(Object object, StateWriter to) {
-        to.cutTo(0);
-        to.references(0);
-        to.given(false);
-        try {
-            Serializers.of(object).write(object, to);
-            return true;
-        } catch (Refusal refused) {
-            return false;
-        }
+    private Object holder(Step step) {
+        return steps.get(step.from).object;
     }
 
-    /**
-     * Completes the path, which ends with a reference of the object with the index {@code holder}. It walks from there
-     * back to the root, so the first field that it passes is the last one of the path.
-     */
-    private ReferencePath endAt(int holder, int reference) {
-        boolean hasPassedField = false;
-        int followed = reference;
-        for (int at = holder; at >= 0; ) {
-            Step step = steps.get(at);
-            String name = pathSegment(step.object, followed);
-            names.addFirst(name);
-            if (!hasPassedField && step.object instanceof Record) {
-                component = name.substring(1) + " from the record "
-                        + step.object.getClass().getSimpleName();
-            }
-            hasPassedField |= step.object instanceof Record || step.object instanceof Saveable;
-            followed = step.reference;
-            at = step.from;
-        }
-        names.addFirst(steps.get(0).object.getClass().getSimpleName());
-        return this;
+    private boolean isOfLibrary(Step step) {
+        return Serializers.of(holder(step).getClass()) instanceof FieldsSerializer;
     }
 
-    /** Returns the message for the value at the end of this path. */
-    public String describe(Refusal refusal) {
-        String message = String.join("", names) + " refers to " + refusal.getMessage() + '.';
+    /** Returns the field of a step; null for one that only an earlier version of the class had. */
+    private @Nullable Field field(Step step) {
+        Serializer serializer = Serializers.of(holder(step).getClass());
+        return IntStream.range(0, serializer.descriptor().fields().size())
+                .mapToObj(serializer::field)
+                .filter(each -> pathSegment(holder(step), step.reference).equals('.' + each.getName()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private String path(Step last) {
+        Deque<String> names = new ArrayDeque<>();
+        for (Step each = last; each.from >= 0; each = steps.get(each.from)) {
+            names.addFirst(pathSegment(holder(each), each.reference));
+        }
+        return steps.get(0).object.getClass().getSimpleName() + String.join("", names);
+    }
+
+    /** Completes the serializer's remedy for the field of the step {@code named}, which the user can edit. */
+    private String withRemedy(Refusal refusal, @Nullable Step named, Step last) {
+        String message = refusal.getMessage() + '.';
         Class<?> type = refusal.type();
         if (type != null && Throwable.class.isAssignableFrom(type)) {
             message += " Only replay can restore an exception; that needs @Checkpointed(journal = CALLS).";
         }
-        return component != null && message.contains("@Ephemeral")
-                ? message + " A record has no @Ephemeral components: remove " + component + " instead."
-                : message;
+        if (named == null || !message.contains("@Ephemeral")) {
+            return message;
+        }
+        String field = pathSegment(holder(named), named.reference).substring(1);
+        if (holder(named) instanceof Record) {
+            return message + " A record has no @Ephemeral components: remove " + field + " from the record "
+                    + holder(named).getClass().getSimpleName() + " instead.";
+        }
+        return named == last
+                ? message
+                : message + " @Ephemeral drops all contents of " + field
+                        + ", so move this value to a field of its own first.";
     }
 
     /** Names a reference by its position: the fields come first, then the elements or alternating keys and values. */

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -9,6 +8,7 @@ import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ public final class ResolvedClass {
                 .filter(each -> {
                     Field now = unsaved(each);
                     return now == null
-                            || !(now.isAnnotationPresent(Ephemeral.class) || UnsavedFields.isAssumedTransient(now));
+                            || !(new DeclaredField(now).isEphemeral() || UnsavedFields.isAssumedTransient(now));
                 })
                 .map(Shape.Field::name)
                 .toList();
@@ -139,6 +139,9 @@ public final class ResolvedClass {
                 addedFields = UnsavedFields.added(mapping, serializer, types);
             }
             UnsavedFields.reportUnset(addedFields, made);
+            for (int each : mapping.unknown()) {
+                OmittedFields.checkCreated(made, unsaved(descriptor.fields().get(each)));
+            }
         }
     }
 

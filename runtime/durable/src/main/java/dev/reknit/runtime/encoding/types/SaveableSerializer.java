@@ -14,6 +14,7 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -80,9 +81,9 @@ public final class SaveableSerializer extends Serializer {
         return InstanceLock.listenerOf(object) instanceof StateOwner owner && owner.isOf(object);
     }
 
-    /** Returns whether a final field of a durable object holds a container's bean, which is not part of its state. */
+    /** Returns whether a final field of a durable object holds a container's bean or an ephemeral object. */
     public static boolean isInjected(@Nullable Object value) {
-        return Host.isComponent(value) && value != null && !isOwner(value);
+        return value != null && (Host.isComponent(value) || Ephemerals.includes(value.getClass())) && !isOwner(value);
     }
 
     /** Returns whether the value of a final field of a durable object is a bean or a lock, and so is not saved. */
@@ -164,7 +165,7 @@ public final class SaveableSerializer extends Serializer {
         if (!owner.isOf(object)) {
             throw to.refusal("a copy of a " + type().getName()
                     + " that was created without a constructor, and is not durable: refer to the"
-                    + " object itself, or mark the field @Ephemeral");
+                    + " object itself, or mark the field @Ephemeral if it may be null after recovery");
         }
         // Unless the holder's constructor supplies the object, recovery must be able to create it from its key.
         if (!to.isGiven()) {

@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,11 @@ public final class Serializers {
         if (Enum.class.isAssignableFrom(type)) {
             // A constant with a body has its own subclass of the enum.
             return type.isEnum() ? new EnumSerializer(type) : of(type.getSuperclass());
+        }
+        if (Ephemerals.includes(type)) {
+            return new RefusedSerializer(
+                    type,
+                    "which is declared not to be state: hold it in a final field of the durable object, or mark the field @Ephemeral if it holds nothing else, and set it after recovery");
         }
         // bean(type) skips the subclasses that a container has generated.
         if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(GeneratedClasses.bean(type))) {

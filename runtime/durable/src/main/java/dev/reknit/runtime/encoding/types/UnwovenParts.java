@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.stored.Refusal;
+import dev.reknit.runtime.state.fields.Ephemerals;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ public final class UnwovenParts {
         return !StateTypes.isPlatform(type)
                 && type.getCanonicalName() != null
                 && !type.isInterface()
+                && !Ephemerals.includes(type)
                 && !type.isRecord()
                 && Arrays.stream(type.getInterfaces()).noneMatch(Saveable.class::isAssignableFrom);
     }
@@ -64,6 +66,9 @@ public final class UnwovenParts {
     /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
     public static StateReadException unreadable(RefusedSerializer refused) {
         Class<?> type = refused.type();
+        if (Ephemerals.includes(type)) {
+            return OmittedFields.storedEphemeral(type);
+        }
         return isUnwovenAndUnsaveable(type)
                 ? noLongerWoven(type)
                 : new StateReadException(

@@ -38,7 +38,7 @@ public record DeclaredField(Field field) implements FieldRole.Declaration {
 
     @Override
     public boolean isEphemeral() {
-        return field.isAnnotationPresent(Ephemeral.class);
+        return field.isAnnotationPresent(Ephemeral.class) || Ephemerals.includes(field);
     }
 
     @Override

@@ -1,0 +1,151 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.Ephemerals;
+import dev.reknit.runtime.state.fields.FieldRole;
+import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps recovery from leaving a field unset that is {@linkplain Ephemerals#includes(Field) ephemeral without an annotation
+ * of its own}, since the code of its class does not expect that. Such a field keeps its value only in a
+ * <i>constructed</i> object: the durable object, or one that a chain of final fields leads to. Recovery fills those in
+ * place, and creates all others without a constructor.
+ */
+public final class OmittedFields {
+    private static final ClassValue<List<Field>> OF = new ClassCache<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return FieldsSerializer.levels(type).stream()
+                    .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                    .filter(each -> DeclaredField.role(each) == FieldRole.EPHEMERAL
+                            && Ephemerals.includes(each)
+                            && each.trySetAccessible())
+                    .toList();
+        }
+    };
+
+    private OmittedFields() {}
+
+    /** Rejects an object whose omitted fields recovery would not set. {@code root} is null for an argument. */
+    public static void check(Object object, @Nullable Object root, StateWriter to) {
+        if (object == root || !hasFields(to.formOf(object.getClass()))) {
+            return;
+        }
+        List<Field> fields = OF.get(object.getClass());
+        for (int i = 0; i < fields.size(); i++) {
+            Field field = fields.get(i);
+            if (!UnsavedFields.isDefault(field, Instances.get(field, object))
+                    && !constructed(root).contains(object)) {
+                to.references(0);
+                throw to.refusal(
+                        describe(object, field)
+                                + ": hold the object in final fields from the durable object on, or provide a StateCodec for it");
+            }
+        }
+    }
+
+    /** Throws if recovery has created an object without a field that was saved before its declaration. */
+    static void checkCreated(Object made, @Nullable Field dropped) {
+        if (dropped != null
+                && OF.get(made.getClass()).contains(dropped)
+                && UnsavedFields.isDefault(dropped, Instances.get(dropped, made))) {
+            throw new StateReadException(
+                    "The saved state has " + describe(made, dropped) + ". Remove that declaration.");
+        }
+    }
+
+    private static String describe(Object object, Field field) {
+        return "a " + object.getClass().getName()
+                + ", which is recovered without its constructor, and so without its ephemeral field " + field.getName();
+    }
+
+    /** Throws if a final field holds an ephemeral object, where the saved state has data. */
+    public static void checkNotEphemeral(@Nullable Object constructed) {
+        if (constructed != null && Ephemerals.includes(constructed.getClass())) {
+            throw storedEphemeral(constructed.getClass());
+        }
+    }
+
+    /** Creates the failure for a saved object whose class has become ephemeral. */
+    public static StateReadException storedEphemeral(Class<?> type) {
+        return new StateReadException(
+                "The saved state has data for a " + type.getName()
+                        + ", which is now declared not to be state. Remove that declaration. To erase the data, mark the field that holds the object @Ephemeral, if it holds nothing else.");
+    }
+
+    /** Returns the constructed objects of a root; none unless it is durable. */
+    static Set<Object> constructed(@Nullable Object root) {
+        Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Object> pending = new ArrayDeque<>(root != null && isDurable(root) ? List.of(root) : List.of());
+        for (Object next = pending.poll(); next != null; next = pending.poll()) {
+            Serializer serializer = GeneratedSubclassSerializer.ofExisting(next);
+            int finals = hasFields(serializer) && found.add(next)
+                    ? serializer.descriptor().finals()
+                    : 0;
+            for (int i = 0; i < finals; i++) {
+                Object part = Instances.get(serializer.field(i), next);
+                if (part != null && !isDurable(part)) {
+                    pending.add(part);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean isDurable(Object object) {
+        return object.getClass().isAnnotationPresent(Checkpointed.class);
+    }
+
+    static boolean hasFields(Serializer serializer) {
+        return serializer instanceof FieldsSerializer || serializer instanceof SaveableSerializer;
+    }
+
+    /** Gives a saved object the omitted fields of the constructed one that it replaces, also behind final fields. */
+    public static void copy(@Nullable Object constructed, @Nullable Object recovered) {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(1));
+        Deque<Replacement> pending = new ArrayDeque<>(List.of(new Replacement(constructed, recovered)));
+        for (Replacement next = pending.poll(); next != null; next = pending.poll()) {
+            Object to = next.recovered;
+            if (to != null
+                    && to != next.constructed
+                    && hasFields(Serializers.of(to.getClass()))
+                    && !isDurable(to)
+                    && seen.add(to)) {
+                copy(to.getClass().isInstance(next.constructed) ? next.constructed : null, to, pending);
+            }
+        }
+    }
+
+    private record Replacement(
+            @Nullable Object constructed, @Nullable Object recovered) {}
+
+    private static void copy(@Nullable Object from, Object to, Deque<Replacement> pending) {
+        for (Field each : OF.get(to.getClass())) {
+            if (UnsavedFields.isDefault(each, Instances.get(each, to))) {
+                if (from == null) {
+                    throw new StateReadException(
+                            "The saved state has " + describe(to, each) + ". Create that type in the constructor.");
+                }
+                Instances.set(each, to, Instances.get(each, from));
+            }
+        }
+        Serializer serializer = Serializers.of(to.getClass());
+        for (int i = 0; i < serializer.descriptor().finals(); i++) {
+            Field field = serializer.field(i);
+            pending.add(new Replacement(from == null ? null : Instances.get(field, from), Instances.get(field, to)));
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.state.DurableCheck;
+import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.check.state.StateWrites;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.Marks;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/** The warnings about a class with state annotations that need the subtypes of its fields' types. None fails a build. */
+public final class StateAdvisories {
+    private StateAdvisories() {}
+
+    /**
+     * Returns the warnings for a class.
+     *
+     * @param subtypes returns the known direct subtypes of a type
+     */
+    public static List<Problem> of(ClassPlan plan, ClassIndex index, Function<String, Set<String>> subtypes) {
+        Problems problems = new Problems();
+        StateWrites writes = new StateWrites(index);
+        Applied first = plan.durable();
+        for (MethodPlan method : plan.methods()) {
+            Applied state = method.applied().stream()
+                    .filter(each -> each.guard().tier() == PolicyAnnotation.Tier.STATE)
+                    .findFirst()
+                    .orElse(null);
+            first = first == null ? state : first;
+            if (state != null && method.applied(PolicyAnnotation.RETRY) != null) {
+                new LoadedObjects(
+                                new Subject(plan.type(), method.method(), null, state.values(), index),
+                                writes,
+                                subtypes)
+                        .check(problems);
+            }
+        }
+        if (first != null) {
+            Subject type = new Subject(plan.type(), null, null, first.values(), index);
+            new SharedServices(plan, type, new ConcurrentWrites(plan, index, writes), subtypes).check(problems);
+            if (plan.durable() != null) {
+                DurableCheck.checkImplementations(type, subtypes, plan.problems(), problems);
+                checkHasState(plan, type, subtypes, problems);
+            }
+        }
+        return problems.all();
+    }
+
+    private static void checkHasState(
+            ClassPlan plan, Subject at, Function<String, Set<String>> subtypes, Problems problems) {
+        boolean hasState = at.index().withSuperclasses(at.type()).stream()
+                .flatMap(each -> each.fields().stream())
+                .anyMatch(each -> State.has(each) && each.annotation(Marks.KEY).isEmpty());
+        boolean isExtended = (at.type().access() & Opcodes.ACC_ABSTRACT) != 0
+                || !subtypes.apply(at.type().name()).isEmpty();
+        if (!hasState
+                && !isExtended
+                && plan.methods().stream().anyMatch(each -> each.applied(PolicyAnnotation.JOURNALED) != null)) {
+            problems.warning(
+                    WeaveCode.STATE_EMPTY,
+                    at,
+                    "has journaled methods, but no field that is saved, so a restart finds nothing; remove @Ephemeral, transient or static from the fields that hold data");
+        }
+    }
+}
