@@ -203,6 +203,69 @@
                             </artifactItems>
                         </configuration>
                     </execution>
+                    <!-- For DeclaredLibrariesTest only: on the class path, Log4j would change how Spring logs. -->
+                    <execution>
+                        <id>stateful-libraries</id>
+                        <phase>process-test-resources</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${project.build.directory}/stateful-libraries</outputDirectory>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.apache.poi</groupId>
+                                    <artifactId>poi</artifactId>
+                                    <version>5.4.1</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>commons-io</groupId>
+                                    <artifactId>commons-io</artifactId>
+                                    <version>2.18.0</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.commons</groupId>
+                                    <artifactId>commons-math3</artifactId>
+                                    <version>3.6.1</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.logging.log4j</groupId>
+                                    <artifactId>log4j-api</artifactId>
+                                    <version>2.24.3</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.casbin</groupId>
+                                    <artifactId>jcasbin</artifactId>
+                                    <version>1.81.0</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>com.googlecode.aviator</groupId>
+                                    <artifactId>aviator</artifactId>
+                                    <version>5.4.3</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>com.google.code.gson</groupId>
+                                    <artifactId>gson</artifactId>
+                                    <version>2.11.0</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.commons</groupId>
+                                    <artifactId>commons-csv</artifactId>
+                                    <version>1.12.0</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>com.github.seancfoley</groupId>
+                                    <artifactId>ipaddress</artifactId>
+                                    <version>5.5.1</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.quartz-scheduler</groupId>
+                                    <artifactId>quartz</artifactId>
+                                    <version>2.5.0</version>
+                                </artifactItem>
+                            </artifactItems>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>

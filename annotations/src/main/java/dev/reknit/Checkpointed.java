@@ -26,7 +26,8 @@ import java.time.temporal.ChronoUnit;
  * <p>Every tracked change that the call makes on its own thread is rolled back, even in an argument or in the state of
  * another checkpointed object. Objects that the call has created keep their contents, and the writes of other threads
  * stay. If another thread has since changed the same data, the call's change stays too, a suppressed
- * {@link StateRestoreException} reports that, and no policy repeats the call. {@link Atomic} prevents such conflicts.
+ * {@link StateRestoreException} reports that, and by default no policy repeats the call. {@link Ephemeral} prevents
+ * such conflicts for a service, and {@link Atomic} for data.
  *
  * <p>Checkpointed calls hold a reentrant lock on their object. A deadlock throws {@link CheckpointDeadlockException}.
  * Calls nest: an inner call that throws rolls back its own changes, and an outer call rolls back everything. With

@@ -2,6 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.check.state.StateTypes;
@@ -178,9 +179,9 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 if (isDependency(part) && UnwovenClasses.isRejectedAtRunTime(part, index)) {
                     continue; // The state may have no such object.
                 }
-                String advice = isDependency(part) ? UnwovenClasses.adviceOnInitializer(part, index) : null;
+
                 found.add(error("has state of type " + each + ", which is not woven, and " + whyUnsaveable
-                        + "; provide a StateCodec for it" + (advice == null ? orWeave(part) : ", or, " + advice)));
+                        + "; provide a StateCodec for it" + (isDependency(part) ? orDeclare(part) : orWeave(part))));
             } else if (!transients.isEmpty()) {
                 found.add(transientsAreState(part, transients));
             }
@@ -252,6 +253,15 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                         + (index.origin(part.name()).isJar()
                                 ? ". For a library's class, add exclude=" + part.binaryName()
                                 : ""));
+    }
+
+    /** Returns the further remedy of declaring a final transient field ephemeral; empty if the class has none. */
+    private String orDeclare(ClassModel part) {
+        return UnwovenClasses.needingInitializers(part, index).stream()
+                .filter(each -> each.isFinal() && part.fields().contains(each))
+                .findFirst()
+                .map(each -> ", or, " + EphemeralSetting.advice(part.binaryName(), each.name()))
+                .orElse("");
     }
 
     /** Returns the further remedy of weaving a class, or the superclass that keeps it unwoven. */

@@ -88,6 +88,7 @@ public record NamedConfiguration(
     public record RetryKeys(
             Boolean enabled,
             Integer maxAttempts,
+            Boolean afterConflict,
             List<Class<? extends Throwable>> abortOn,
             List<Class<? extends Throwable>> answers,
             Boolean awaitRecovery,

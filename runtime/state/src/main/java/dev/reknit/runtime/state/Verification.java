@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +166,8 @@ public final class Verification {
     private static AssertionError transientLost(Object call, String path, Field field) {
         Class<?> owner = field.getDeclaringClass();
         String remedy = Libraries.isLibrary(owner)
-                ? "Remove transient to save it, or mark it @Ephemeral if it may be lost"
+                ? "Remove transient to save it, or mark it @Ephemeral if it may be lost. In a library, "
+                        + EphemeralSetting.advice(owner.getName(), field.getName())
                 : "Remove transient to save it, set it in an @AfterRecovery method of " + owner.getSimpleName()
                         + ", or mark it @Ephemeral if it may be lost";
         return failure(call, path, path + " is transient, and would be unset after recovery. " + remedy, null);

@@ -60,6 +60,7 @@
  *   <li>What is copied: {@code CopyRules}, {@code CapturableTypes}, {@code TypeRules}, {@code FollowedFields},
  *       {@code Kinds}, {@code Libraries}, {@code CaptureLayout}, {@code CaptureLayouts}, {@code LargeCopies}.
  *   <li>Copying: {@code Capture}, {@code GraphSnapshot}, {@code Saved}, {@code Unsaved}, {@code ObjectPath},
+ *       {@code CaptureRejection},
  *       {@code Refill}, {@code Codec}, {@code ElementsCodec}, {@code MapCodec}, {@code ValueCodec},
  *       {@code FieldsCodec}, {@code ReflectedFields}, {@code InternalsCodec}, {@code JdkCodecs}, {@code JdkValues},
  *       {@code RandomPosition}.

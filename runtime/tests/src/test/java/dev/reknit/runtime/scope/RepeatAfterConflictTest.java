@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.reknit.Checkpointed;
 import dev.reknit.Fallback;
 import dev.reknit.Hedge;
 import dev.reknit.Idempotent;
@@ -33,7 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No policy repeats a call around a rollback conflict. The first conflict of a process meets calls without marks. */
+/**
+ * No policy repeats a call around a rollback conflict, unless it is idempotent and has no state annotation. The first
+ * conflict of a process meets calls without marks.
+ */
 @Tag("integration")
 class RepeatAfterConflictTest {
     @ParameterizedTest
@@ -45,6 +49,15 @@ class RepeatAfterConflictTest {
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    static class Cart {
+        @Retry(jitter = 0)
+        @Idempotent
+        @Checkpointed
+        void buy(Runnable body) {
+            body.run();
+        }
     }
 
     interface Member {
@@ -81,6 +94,7 @@ class RepeatAfterConflictTest {
             // No listener is registered yet, so these calls begin on the fast path.
             check(first, Objects.requireNonNull(forms.get(first)));
             forms.forEach(this::check);
+            assertThat(attempts(this::listener, this::conflict)).isEqualTo(2);
             assertThat(withFallback(this::conflict)).isEqualTo(2);
             assertThat(attempts(body -> hedged(body).join(), this::conflict)).isOne();
             try (Reknit.Registration ignored = Reknit.addListener(events)) {
@@ -152,9 +166,13 @@ class RepeatAfterConflictTest {
             body.run();
         }
 
+        void idempotent(Runnable body) {
+            new Cart().buy(body);
+        }
+
         @Retry(jitter = 0)
         @Idempotent
-        void idempotent(Runnable body) {
+        void listener(Runnable body) {
             body.run();
         }
 
@@ -194,7 +212,6 @@ class RepeatAfterConflictTest {
 
         /** The attempt stays pending until the hedge is either started or withheld. */
         @Hedge(delay = 1)
-        @Idempotent
         CompletableFuture<String> hedged(Runnable body) {
             if (catchThrowable(body::run) == null) {
                 return CompletableFuture.completedFuture("hedge");

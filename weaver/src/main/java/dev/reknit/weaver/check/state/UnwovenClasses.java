@@ -1,6 +1,5 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
@@ -82,7 +81,7 @@ public final class UnwovenClasses {
                     ? "whose serialized form ignores @Ephemeral and @AfterRecovery"
                     : null;
         }
-        if (adviceOnInitializer(type, index) != null) {
+        if (!needingInitializers(type, index).isEmpty()) {
             return "whose transient fields recovery would neither restore nor initialize";
         }
         // The remaining reasons are values that a constructor creates. The runtime supports the known libraries by
@@ -187,29 +186,26 @@ public final class UnwovenClasses {
         return initializer.code().stream().allMatch(each -> RESETTING.contains(each.opcode()));
     }
 
-    /** Returns the advice on a transient field of a serializable class that only its constructor sets; null for none. */
-    public static @Nullable String adviceOnInitializer(ClassModel type, ClassIndex index) {
+    /**
+     * Returns the transient fields of a serializable class that only its constructor initializes, except the final ones
+     * that are declared ephemeral, which the runtime checks.
+     */
+    public static List<FieldModel> needingInitializers(ClassModel type, ClassIndex index) {
         if (!isConcrete(type) || !isSerializable(type, index)) {
-            return null;
+            return List.of();
         }
-        for (ClassModel declarer : unwovenHierarchy(type, index)) {
-            for (Map.Entry<String, Initializer> each :
-                    TransientInitializers.of(declarer, index).entrySet()) {
-                if (!isReset(each.getValue())
-                        && declarer.field(each.getKey())
-                                .filter(FieldModel::isEphemeralByDeclaration)
-                                .isEmpty()) {
-                    return EphemeralSetting.advice(declarer.binaryName(), each.getKey());
-                }
-            }
-        }
-        return null;
+        return unwovenHierarchy(type, index).stream()
+                .flatMap(declarer -> TransientInitializers.of(declarer, index).entrySet().stream()
+                        .filter(each -> !isReset(each.getValue()))
+                        .flatMap(each -> declarer.field(each.getKey()).stream()))
+                .filter(each -> !each.isEphemeralByDeclaration() || (each.isTransient() && !each.isFinal()))
+                .toList();
     }
 
     /** Returns whether the runtime rejects the objects of a class that is {@linkplain #whyUnsaveable unsaveable}. */
     public static boolean isRejectedAtRunTime(ClassModel type, ClassIndex index) {
         return !SerialForms.isDefined(type, index)
-                && adviceOnInitializer(type, index) == null
+                && needingInitializers(type, index).isEmpty()
                 && type.fields().stream().noneMatch(FieldModel::hasEphemeralAnnotation);
     }
 

@@ -32,6 +32,7 @@ public final class OmittedFields {
                     .flatMap(each -> Stream.of(each.getDeclaredFields()))
                     .filter(each -> DeclaredField.role(each) == FieldRole.EPHEMERAL
                             && Ephemerals.includes(each)
+                            && !new DeclaredField(each).isUnserializedVariable()
                             && each.trySetAccessible())
                     .toList();
         }
@@ -61,6 +62,7 @@ public final class OmittedFields {
     static void checkCreated(Object made, @Nullable Field dropped) {
         if (dropped != null
                 && OF.get(made.getClass()).contains(dropped)
+                && dropped.trySetAccessible()
                 && UnsavedFields.isDefault(dropped, Instances.get(dropped, made))) {
             throw new StateReadException(
                     "The saved state has " + describe(made, dropped) + ". Remove that declaration.");

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.fields;
 import dev.reknit.Ephemeral;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.GuardedMethod;
+import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -49,5 +50,12 @@ public record DeclaredField(Field field) implements FieldRole.Declaration {
     @Override
     public boolean isTransient() {
         return Modifier.isTransient(field.getModifiers());
+    }
+
+    /** Returns whether Java serialization leaves the field unset too, and its class can set it afterwards. */
+    public boolean isUnserializedVariable() {
+        return isTransient()
+                && !Modifier.isFinal(field.getModifiers())
+                && Serializable.class.isAssignableFrom(field.getDeclaringClass());
     }
 }

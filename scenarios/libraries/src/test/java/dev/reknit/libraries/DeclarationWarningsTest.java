@@ -1,0 +1,130 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.libraries.Program.Way;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The build asks for declarations, and none of these warnings fails it under {@code failOnWarning}. */
+@Tag("integration")
+class DeclarationWarningsTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void givenThreadSafeObjects_areReported_butNoOwnOrAnnotatedOnes() throws Exception {
+        assertThat(problems("""
+                class Stock { volatile int n; @Atomic void take() { n--; } }
+                class Quiet { @Ephemeral final AtomicLong calls = new AtomicLong(); }
+                class Board {
+                    final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+                    int moves;
+                    void clear() { moves = 0; }
+                    @Checkpointed void move() { moves++; }
+                }
+                @org.springframework.stereotype.Service public class Roles {
+                    final org.springframework.cache.CacheManager caches;
+                    final io.micrometer.core.instrument.MeterRegistry meters;
+                    final BlockingQueue<String> jobs;
+                    final BlockingQueue<String> own = new LinkedBlockingQueue<>();
+                    final Stock stock;
+                    final Quiet quiet;
+                    int version;
+                    Roles(org.springframework.cache.CacheManager c, io.micrometer.core.instrument.MeterRegistry m,
+                            BlockingQueue<String> j, Stock s, Quiet q) { caches = c; meters = m; jobs = j; stock = s; quiet = q; }
+                    @Checkpointed void reload() { version++; }
+                }"""))
+                .allMatch(each -> each.code() == WeaveCode.STATE_MAY_BE_SERVICE)
+                .map(each -> each.message().replaceFirst(".*? in (\\w+),.*", "$1"))
+                .containsExactly("caches", "meters", "jobs");
+    }
+
+    @Test
+    void changeOfALoadedEntity_isReported_butNoReadOrNewObject() throws Exception {
+        assertThat(problems("""
+                class Account {
+                    private int balance;
+                    int balance() { return balance; }
+                    void debit() { balance--; }
+                    @Checkpointed void covered() { balance--; }
+                }
+                interface Accounts { <T> T find(Class<T> type); Optional<Account> byId(); }
+                public class Billing {
+                    @Ephemeral Accounts accounts;
+                    final List<Account> charged = new ArrayList<>();
+                    private Account load() { return accounts.byId().orElseThrow(); }
+                    @Retry @Checkpointed void charge() { Account a = accounts.find(Account.class); a.debit(); charged.add(a); }
+                    @Retry @Checkpointed void indirect() { load().debit(); }
+                    @Retry @Checkpointed int read() { return load().balance(); }
+                    @Retry @Checkpointed void create() { Account a = new Account(); a.debit(); charged.add(a); }
+                    @Retry @Checkpointed void advised(Account a) { a.debit(); load().covered(); charged.get(0).debit(); }
+                    @Checkpointed void once() { load().debit(); }
+                }"""))
+                .allMatch(each -> each.code() == WeaveCode.RETRY_CHANGES_LOADED_OBJECT)
+                .map(Problem::member)
+                .containsExactly("charge()", "indirect()");
+    }
+
+    @Test
+    void methodBeyondTheLimitOfUseBarriers_isReported() throws Exception {
+        String copy = "to.set(from.get());";
+        assertThat(problems("""
+                class Form { int p; int get() { return p; } void set(int value) { p = value; } }
+                public class Desk {
+                    @Checkpointed void fits(Form from, Form to) { %s }
+                    @Checkpointed void exceeds(Form from, Form to) { %s }
+                }""".formatted(copy.repeat(60), copy.repeat(61))))
+                .map(each -> each.code() + " " + each.member())
+                .containsExactly("METHOD_TOO_LONG exceeds(Form,Form)");
+    }
+
+    @Test
+    void implementations_areCheckedForConstantsAndTransientFields() throws Exception {
+        assertThat(problems("""
+                class Courier { static final Courier NONE = new Courier(); int load; }
+                class Parcel { Courier courier = Courier.NONE; transient String label; Parcel(String l) { label = l; } }
+                interface Parcels {}
+                class InMemory implements Parcels {
+                    final List<Parcel> all = new ArrayList<>();
+                    transient String kept;
+                    InMemory(String k) { kept = k; }
+                }
+                @Checkpointed public class Depot { private final Parcels parcels = new InMemory(""); }"""))
+                .allMatch(each -> each.code() == WeaveCode.STATE_BEHIND_SUPERTYPE)
+                .satisfiesExactly(
+                        each -> assertThat(each.message()).contains("Courier.NONE"),
+                        each -> assertThat(each.message()).contains("without label"));
+    }
+
+    @Test
+    void wrongDeclarations_areReported() throws Exception {
+        assertThat(problems(
+                        """
+                @Ephemeral class Both { @Checkpointed void run() {} }
+                class Base { int n; }
+                @Ephemeral class Derived extends Base {}
+                @Checkpointed public class Empty { @Ephemeral int n; @Journaled void add() { n++; } }""",
+                        "reknit/ephemeral = org.quartz.simpl.RAMJobStore.lok, java.io.Writer",
+                        "reknit/ephemeral = org.Missing, org.quartz.Job"))
+                .map(each -> each.className() + " " + (each.code() == null ? each.severity() : each.code()))
+                .containsExactlyInAnyOrder(
+                        "com.acme.Both ERROR",
+                        "com.acme.Derived ERROR",
+                        "com.acme.Empty STATE_EMPTY",
+                        "reknit.properties EPHEMERAL_UNMATCHED",
+                        "reknit.properties EPHEMERAL_UNMATCHED",
+                        "reknit.properties EPHEMERAL_UNMATCHED");
+    }
+
+    private List<Problem> problems(String source, String... settings) throws Exception {
+        return new DeclaringProgram(Way.BUILD, folder)
+                .build(source, List.of(settings))
+                .problems();
+    }
+}
