@@ -112,7 +112,7 @@ final class CodingMistakes {
                             durable(
                                     STEP
                                             + "final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus();"),
-                            "ERROR|Self.bus.executor|make Self.bus @Ephemeral",
+                            "WARNING|Self.bus.executor|make Self.bus @Ephemeral",
                             "2",
                             durable(
                                     COUNT

@@ -103,6 +103,19 @@ class DeclarationWarningsTest {
     }
 
     @Test
+    void obstacleInALibrary_isLeftToTheRuntime_andSelectsNoReplay() throws Exception {
+        assertThat(problems("""
+                @Checkpointed public class Office {
+                    final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus();
+                    org.apache.poi.hssf.usermodel.HSSFWorkbook workbook;
+                    @Journaled void clear() { workbook = null; }
+                }"""))
+                .isNotEmpty()
+                .allMatch(each -> each.code() == WeaveCode.STATE_LIBRARY_FIELD
+                        && each.message().startsWith("Office.bus"));
+    }
+
+    @Test
     void wrongDeclarations_areReported() throws Exception {
         assertThat(problems(
                         """

@@ -172,6 +172,35 @@ class DeclaredLibrariesTest {
     }
 
     @Test
+    void fieldsWithData_areNotOffered_andABoundLambdaIsRejected() throws Exception {
+        DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder)
+                .library("""
+                public class Tree {
+                    static class Nodes extends ArrayList<String> {}
+                    static List<String> nodes() { return new Nodes(); }
+                    final List<String> children = nodes();
+                    final List<Object> mixed = new ArrayList<>(List.of("data", new Object()));
+                    final Object lock = new Object();
+                    final Sink sink = new Sink();
+                }
+                class Sink {
+                    List<String> lines = new ArrayList<>();
+                    final java.util.function.Consumer<String> add = lines::add;
+                }""")
+                .build("""
+                @Checkpointed public class Forest {
+                    final org.parts.Tree tree = new org.parts.Tree();
+                    int calls;
+                    @Journaled void call() { calls++; }
+                    public static void main(String[] arguments) { new Forest().call(); }
+                }""", List.of("reknit/ephemeral = org.parts.Sink.add"));
+
+        String output = program.run(false);
+        assertThat(output).contains("Forest.tree.children", "Forest.tree.mixed[1]", "add is bound");
+        assertThat(DeclaringProgram.linesIn(output)).containsExactly("reknit/ephemeral = org.parts.Tree.lock");
+    }
+
+    @Test
     void newDeclaration_isReportedByTheCheck_andNeverLeavesNull() throws Exception {
         DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder).library(METER);
         assertThat(program.build(METERS, List.of()).run(true, "a", "lambda"))

@@ -48,6 +48,10 @@ public record FieldModel(
         return hasEphemeralAnnotation() || isEphemeralByDeclaration();
     }
 
+    public boolean isOfEphemeralClass() {
+        return declarer != null && declarer.types().includes(declarer.name());
+    }
+
     public boolean hasEphemeralAnnotation() {
         return annotation(EphemeralTypes.ANNOTATION).isPresent();
     }

@@ -7,7 +7,10 @@ import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
+import dev.reknit.weaver.check.state.TransientFields;
 import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import java.util.List;
 import java.util.Set;
@@ -54,12 +57,19 @@ public final class StateAdvisories {
 
     private static void checkHasState(
             ClassPlan plan, Subject at, Function<String, Set<String>> subtypes, Problems problems) {
-        boolean hasState = at.index().withSuperclasses(at.type()).stream()
+        List<ClassModel> classes = at.index().withSuperclasses(at.type());
+        List<FieldModel> fields = classes.stream()
                 .flatMap(each -> each.fields().stream())
-                .anyMatch(each -> State.has(each) && each.annotation(Marks.KEY).isEmpty());
+                .filter(each -> each.annotation(Marks.KEY).isEmpty() && !(each.isStatic() && each.isFinal()))
+                .toList();
+        boolean isRebuilt = classes.stream()
+                .flatMap(each -> each.methods().stream())
+                .anyMatch(
+                        each -> each.annotation(TransientFields.AFTER_RECOVERY).isPresent());
+        boolean losesAll = !fields.isEmpty() && fields.stream().noneMatch(State::has) && !isRebuilt;
         boolean isExtended = (at.type().access() & Opcodes.ACC_ABSTRACT) != 0
                 || !subtypes.apply(at.type().name()).isEmpty();
-        if (!hasState
+        if (losesAll
                 && !isExtended
                 && plan.methods().stream().anyMatch(each -> each.applied(PolicyAnnotation.JOURNALED) != null)) {
             problems.warning(

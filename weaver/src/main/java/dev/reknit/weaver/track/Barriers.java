@@ -506,12 +506,12 @@ final class Barriers extends Operands {
     }
 
     @Override
-    boolean isDeclaredEphemeral(String owner, String field) {
+    boolean isOfEphemeralClass(String owner, String field) {
         return owner.equals(openFields.type().name())
                 && openFields
                         .type()
                         .field(field)
-                        .filter(FieldModel::isEphemeralByDeclaration)
+                        .filter(FieldModel::isOfEphemeralClass)
                         .isPresent();
     }
 }

@@ -232,15 +232,15 @@ abstract class Operands extends MethodVisitor {
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
         noteEscape(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
-        if (opcode == Opcodes.GETFIELD && descriptor.startsWith("[") && isDeclaredEphemeral(owner, name)) {
+        if (opcode == Opcodes.GETFIELD && descriptor.startsWith("[") && isOfEphemeralClass(owner, name)) {
             push(Kind.OWN);
         } else {
             pushOther(writes ? 0 : slots);
         }
     }
 
-    /** Returns whether a declaration excludes a field, so that its array needs no barrier, as a new one does not. */
-    boolean isDeclaredEphemeral(String owner, String field) {
+    /** Returns whether a field is of an ephemeral class. Like a new array, its array then needs no barrier. */
+    boolean isOfEphemeralClass(String owner, String field) {
         return false;
     }
 

@@ -193,6 +193,9 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                     + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
         }
 
+        if (UnsupportedState.hasObstacleInLibrary(durable)) {
+            return null; // Replay would hide it from the runtime's check, and the journal would grow without end.
+        }
         for (ClassModel each : state) {
             boolean isDurableOrSuperclass = durable.types().is(durable.type().name(), each.name());
             boolean hasSerializedForm =

@@ -18,6 +18,8 @@ import java.util.Set;
  * problem, and a remedy. Hidden steps, which are internal to a library, are not reported.
  */
 final class ObstacleReport {
+    private static final String IF_SERVICE = "only if the whole object is a service without data";
+
     /** Whether the state is written to a store, and not only captured for a rollback. */
     private final boolean isStored;
 
@@ -47,7 +49,8 @@ final class ObstacleReport {
 
     /** Adds a certain obstacle, whose reason is a relative clause. */
     void refuse(Step step, String reason) {
-        refuse(step, reason, step.remedy());
+        StateWalk.LibraryField library = step.library();
+        refuse(step, reason, library == null ? step.remedy() : inLibrary(library, step));
     }
 
     /** Adds the obstacle of a class that inherits state from the JDK. A recorded value keeps the step's remedy. */
@@ -55,19 +58,22 @@ final class ObstacleReport {
         String base = Display.dotted(String.valueOf(type.superName()));
         String remedy = isRecorded
                 ? step.remedy()
-                : remediesKeepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data");
+                : remediesKeepingData(
+                        step,
+                        step.library() == null
+                                ? Remedies.forSubclassOf(base) + "; if it holds no data"
+                                : "keep its data in supported types; " + IF_SERVICE);
         refuse(step, "which extends " + base + " and inherits its state", remedy);
     }
 
     private void refuse(Step step, String reason, String remedy) {
-        StateWalk.LibraryField library = step.library();
         if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.displayName() + ", " + reason + ", so it cannot be "
                             + (isStored ? "saved" : "captured") + "; "
-                            + (library == null ? remedy : inLibrary(library.className(), library.name(), step)),
+                            + remedy,
                     /* certain= */ true,
-                    library));
+                    step.library()));
         }
     }
 
@@ -94,11 +100,7 @@ final class ObstacleReport {
             String remedy = JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
             if (step.library() != null) {
                 obstacles.add(new Obstacle(
-                        step.path() + " has no serializer; "
-                                + inLibrary(
-                                        step.library().className(),
-                                        step.library().name(),
-                                        step),
+                        step.path() + " has no serializer; " + inLibrary(step.library(), step),
                         /* certain= */ false,
                         step.library()));
                 return;
@@ -119,12 +121,13 @@ final class ObstacleReport {
      * Describes a problem with a field of a class. The user cannot change a library's class, so its problem is reported
      * for the application's field that leads to it.
      */
-    String inField(ClassModel type, String field, String problem, String remedy) {
+    String inField(ClassModel type, String field, String problem, String remedy, boolean holdsCollection) {
         Step step = libraryClasses.get(type.name());
         return step == null
                 ? type.simpleName() + "." + field + " " + problem + "; " + remedy
                 : step.path() + " is a " + step.displayName() + ", whose field " + field + " " + problem + "; "
-                        + "keep its data in supported types; " + inLibrary(type.binaryName(), field, step);
+                        + remediesKeepingData(step, "keep its data in supported types; " + IF_SERVICE)
+                        + (holdsCollection ? "" : "; " + EphemeralSetting.advice(type.binaryName(), field));
     }
 
     boolean isOfLibrary(ClassModel type) {
@@ -132,9 +135,8 @@ final class ObstacleReport {
     }
 
     /** The step's own remedy would drop the whole object of the library, with all its data. */
-    private static String inLibrary(String className, String field, Step step) {
-        return "only if the whole object is a service without data, " + step.remedy() + "; "
-                + EphemeralSetting.advice(className, field);
+    private static String inLibrary(StateWalk.LibraryField field, Step step) {
+        return remediesKeepingData(step, IF_SERVICE) + "; " + EphemeralSetting.advice(field.className(), field.name());
     }
 
     /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */

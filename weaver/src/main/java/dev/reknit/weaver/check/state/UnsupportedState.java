@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.check.state.ConstructorCreations.Creation;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
@@ -66,6 +67,13 @@ public record UnsupportedState(
                 List.copyOf(failingOnceSet),
                 List.copyOf(otherFindings),
                 hasTypeThatOnceSelectedReplay(durable, state, walk.stateTypes()));
+    }
+
+    /** Returns whether a library declares a field in the state of a durable class whose values can never be saved. */
+    public static boolean hasObstacleInLibrary(Subject durable) {
+        StateWalk walk = StateWalk.saved(durable.types());
+        walk.object(durable.type());
+        return walk.obstacles().stream().anyMatch(each -> each.certain() && each.library() != null);
     }
 
     /**
@@ -149,17 +157,18 @@ public record UnsupportedState(
         List<ClassModel> classes = index.withSuperclasses(value);
         String jdkSuperclass =
                 Display.dotted(String.valueOf(classes.get(classes.size() - 1).superName()));
+        boolean isCollection = new TypeVerdicts(new Types(index)).isContainer(value.name());
         String setTo = "is set to a " + value.binaryName();
         if (jdkSuperclass.startsWith("java.") && !CapturableTypes.holdsNothing(jdkSuperclass)) {
             String problem =
                     setTo + ", which extends " + jdkSuperclass + " and inherits its state, so it cannot be saved";
-            return report.inField(type, creation.field(), problem, Remedies.forSubclassOf(jdkSuperclass));
+            return report.inField(type, creation.field(), problem, Remedies.forSubclassOf(jdkSuperclass), isCollection);
         }
         // With any other superclass, a local class may inherit a library's serialized form, so the runtime decides.
         boolean extendsJdkClassDirectly = classes.size() == 1;
         if (value.local() && extendsJdkClassDirectly && (value.access() & Opcodes.ACC_RECORD) == 0) {
             String problem = setTo + ", a local or anonymous class, whose name is not stable, so it cannot be saved";
-            return report.inField(type, creation.field(), problem, "make it a static nested class");
+            return report.inField(type, creation.field(), problem, "make it a static nested class", isCollection);
         }
         return null;
     }

@@ -3,18 +3,23 @@ package dev.reknit.runtime.encoding.types;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.Ephemerals;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +53,33 @@ public final class OmittedFields {
         List<Field> fields = OF.get(object.getClass());
         for (int i = 0; i < fields.size(); i++) {
             Field field = fields.get(i);
-            if (!UnsavedFields.isDefault(field, Instances.get(field, object))
-                    && !constructed(root).contains(object)) {
-                to.references(0);
-                throw to.refusal(
-                        describe(object, field)
-                                + ": hold the object in final fields from the durable object on, or provide a StateCodec for it");
+            Object value = Instances.get(field, object);
+            if (value == null || UnsavedFields.isDefault(field, value)) {
+                continue;
+            }
+            Set<Object> constructed = constructed(root);
+            if (!constructed.contains(object)) {
+                throw to.refusal(describe(object, field)
+                        + ": hold the object in a final field of the durable object, or provide a StateCodec for it");
+            }
+            if (savedValues(object, to.formOf(object.getClass()).descriptor().finals())
+                    .anyMatch(each -> isBound(value, each) && !constructed.contains(each))) {
+                throw to.refusal("a " + object.getClass().getName() + ", whose ephemeral field " + field.getName()
+                        + " is bound to an object that recovery replaces: provide a StateCodec for it");
             }
         }
+    }
+
+    /** Returns whether a value is a mutable saved object, or refers to it directly, as {@code list::add} does. */
+    private static boolean isBound(Object value, Object saved) {
+        return !Serializers.isInline(saved)
+                && !Serializers.of(saved).descriptor().isFixed()
+                && (value == saved
+                        || FieldsSerializer.levels(value.getClass()).stream()
+                                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                                .anyMatch(each -> !Modifier.isStatic(each.getModifiers())
+                                        && each.trySetAccessible()
+                                        && Instances.get(each, value) == saved));
     }
 
     /** Throws if recovery has created an object without a field that was saved before its declaration. */
@@ -88,13 +112,43 @@ public final class OmittedFields {
                         + ", which is now declared not to be state. Remove that declaration. To erase the data, mark the field that holds the object @Ephemeral, if it holds nothing else.");
     }
 
+    /** Returns false if a value is a logger, lock, lambda or the like, or holds only such objects and constants. */
+    static boolean mayHoldData(@Nullable Object value) {
+        if (value == null || isDispensable(value)) {
+            return false;
+        }
+        Serializer serializer = Serializers.of(value.getClass());
+        if (value instanceof Collection<?> elements) {
+            return serializer instanceof RefusedSerializer || !elements.stream().allMatch(OmittedFields::isDispensable);
+        }
+        return !hasFields(serializer) || !savedValues(value, 0).allMatch(OmittedFields::isDispensable);
+    }
+
+    private static boolean isDispensable(@Nullable Object value) {
+        if (value == null) {
+            return true;
+        }
+        Serializer serializer = Serializers.of(value.getClass());
+        return serializer instanceof RefusedSerializer
+                ? !(value instanceof Iterable || value instanceof Map)
+                : hasFields(serializer) && ConstantSerializer.ofConstant(value) != null;
+    }
+
+    /** Returns the values of an object's saved fields from an index on, without nulls. Final fields come first. */
+    private static Stream<Object> savedValues(Object holder, int from) {
+        Serializer serializer = Serializers.of(holder.getClass());
+        return IntStream.range(from, serializer.descriptor().fields().size())
+                .boxed()
+                .flatMap(each -> Stream.ofNullable(Instances.get(serializer.field(each), holder)));
+    }
+
     /** Returns the constructed objects of a root; none unless it is durable. */
     static Set<Object> constructed(@Nullable Object root) {
         Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> pending = new ArrayDeque<>(root != null && isDurable(root) ? List.of(root) : List.of());
         for (Object next = pending.poll(); next != null; next = pending.poll()) {
             Serializer serializer = GeneratedSubclassSerializer.ofExisting(next);
-            int finals = hasFields(serializer) && found.add(next)
+            int finals = found.add(next) && hasFields(serializer)
                     ? serializer.descriptor().finals()
                     : 0;
             for (int i = 0; i < finals; i++) {

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -116,14 +117,18 @@ public final class ReferencePath {
             messages.computeIfAbsent(key, any -> path(last) + " refers to " + withRemedy(refusal, named, last));
             return;
         }
-        Step declarable = nearest(last, constructed::contains);
+        Step declarable = nearest(
+                last, each -> constructed.contains(each) && OmittedFields.hasFields(Serializers.of(each.getClass())));
         Field field = declarable != null && isOfLibrary(declarable) && (isWhole || declarable == last)
                 ? field(declarable)
                 : null;
+        if (field != null
+                && OmittedFields.mayHoldData(Instances.get(field, holder(Objects.requireNonNull(declarable))))) {
+            field = null;
+        }
         String remedy = field == null
-                ? "it is inside a library's object; keep it out of that object, or provide a StateCodec for a class on this path. A field of a library can be declared ephemeral only if final fields lead to its object"
-                : (declarable == last ? "" : "keep it out of that object, or, ")
-                        + EphemeralSetting.advice(field.getDeclaringClass().getName(), field.getName());
+                ? "keep it out of the library's object, or provide a StateCodec for a class on this path. Declaring a field of this path ephemeral may lose data"
+                : EphemeralSetting.advice(field.getDeclaringClass().getName(), field.getName());
         String found = String.valueOf(refusal.getMessage());
         // The serializer's advice to annotate the field would drop the whole object of the library.
         String reason = found.replaceFirst(": [^:]*@Ephemeral.*", "");
