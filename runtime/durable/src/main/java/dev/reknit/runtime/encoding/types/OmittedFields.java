@@ -74,12 +74,16 @@ public final class OmittedFields {
     private static boolean isBound(Object value, Object saved) {
         return !Serializers.isInline(saved)
                 && !Serializers.of(saved).descriptor().isFixed()
-                && (value == saved
-                        || FieldsSerializer.levels(value.getClass()).stream()
-                                .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                                .anyMatch(each -> !Modifier.isStatic(each.getModifiers())
-                                        && each.trySetAccessible()
-                                        && Instances.get(each, value) == saved));
+                && (value == saved || refersTo(value, saved, /* isStatic= */ false));
+    }
+
+    /** Returns whether one of the static fields, or else of the instance fields, of an object holds a target. */
+    private static boolean refersTo(Object holder, Object target, boolean isStatic) {
+        return FieldsSerializer.levels(holder.getClass()).stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .anyMatch(each -> Modifier.isStatic(each.getModifiers()) == isStatic
+                        && each.trySetAccessible()
+                        && Instances.get(each, holder) == target);
     }
 
     /** Throws if recovery has created an object without a field that was saved before its declaration. */
@@ -131,7 +135,7 @@ public final class OmittedFields {
         Serializer serializer = Serializers.of(value.getClass());
         return serializer instanceof RefusedSerializer
                 ? !(value instanceof Iterable || value instanceof Map)
-                : hasFields(serializer) && ConstantSerializer.ofConstant(value) != null;
+                : hasFields(serializer) && refersTo(value, value, /* isStatic= */ true);
     }
 
     /** Returns the values of an object's saved fields from an index on, without nulls. Final fields come first. */
