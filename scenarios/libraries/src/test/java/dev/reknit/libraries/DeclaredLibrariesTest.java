@@ -134,7 +134,8 @@ class DeclaredLibrariesTest {
         DeclaringProgram program = new DeclaringProgram(way, folder).build(source, List.of());
 
         List<String> lines = DeclaringProgram.linesIn(program.run(false, "a"));
-        assertThat(lines).hasSize(2).hasSameElementsAs(DeclaringProgram.linesIn(page));
+        // The agent weaves the store, which then saves its lock object.
+        assertThat(lines).hasSize(way == Way.BUILD ? 2 : 1).isSubsetOf(DeclaringProgram.linesIn(page));
         assertThat(program.build(source, lines).problems()).isEmpty();
         assertThat(program.run(false, "a", "b")).isEqualTo("2");
         assertThat(program.run(false, "c", "a")).isEqualTo("2");

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the paths to the values that cannot be saved, by encoding the graph again and recording each reference. */
@@ -150,8 +151,12 @@ public final class ReferencePath {
         return steps.get(step.from).object;
     }
 
+    /** The agent weaves some classes of libraries, and adds a constant to them. */
     private boolean isOfLibrary(Step step) {
-        return Serializers.of(holder(step).getClass()) instanceof FieldsSerializer;
+        Class<?> type = holder(step).getClass();
+        return Serializers.of(type) instanceof FieldsSerializer
+                || Stream.of(type.getDeclaredFields())
+                        .anyMatch(each -> each.getName().equals("reknit$library"));
     }
 
     /** Returns the field of a step; null for one that only an earlier version of the class had. */
