@@ -232,7 +232,16 @@ abstract class Operands extends MethodVisitor {
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
         noteEscape(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
-        pushOther(writes ? 0 : slots);
+        if (opcode == Opcodes.GETFIELD && descriptor.startsWith("[") && isOfEphemeralClass(owner, name)) {
+            push(Kind.OWN);
+        } else {
+            pushOther(writes ? 0 : slots);
+        }
+    }
+
+    /** Returns whether a field is of an ephemeral class. Like a new array, its array then needs no barrier. */
+    boolean isOfEphemeralClass(String owner, String field) {
+        return false;
     }
 
     @Override

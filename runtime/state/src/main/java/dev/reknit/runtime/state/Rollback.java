@@ -103,7 +103,12 @@ final class Rollback {
     void conflict(Object object, @Nullable ObjectPath place) {
         Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();
         conflicts.computeIfAbsent(object, any -> {
-            RestoreFailure conflict = RestoreFailure.conflict(place != null ? place : new ObjectPath(null, type));
+            Object receiver = log.scopes().innermost().receiver();
+            ObjectPath path = receiver != null && conflicts.size() < RestoreFailure.MAX_LISTED
+                    ? PathSearch.findByFields(receiver, object)
+                    : null;
+            RestoreFailure conflict =
+                    RestoreFailure.conflict(path != null ? path : place != null ? place : new ObjectPath(null, type));
             failures.add(conflict);
             return conflict;
         });

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.types.Remedies;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.state.StateWalk.Obstacle;
 import dev.reknit.weaver.check.state.StateWalk.Step;
@@ -17,6 +18,8 @@ import java.util.Set;
  * problem, and a remedy. Hidden steps, which are internal to a library, are not reported.
  */
 final class ObstacleReport {
+    private static final String IF_SERVICE = "only if the whole object is a service without data";
+
     /** Whether the state is written to a store, and not only captured for a rollback. */
     private final boolean isStored;
 
@@ -46,7 +49,8 @@ final class ObstacleReport {
 
     /** Adds a certain obstacle, whose reason is a relative clause. */
     void refuse(Step step, String reason) {
-        refuse(step, reason, step.remedy());
+        StateWalk.LibraryField library = step.library();
+        refuse(step, reason, library == null ? step.remedy() : inLibrary(library, step));
     }
 
     /** Adds the obstacle of a class that inherits state from the JDK. A recorded value keeps the step's remedy. */
@@ -54,7 +58,11 @@ final class ObstacleReport {
         String base = Display.dotted(String.valueOf(type.superName()));
         String remedy = isRecorded
                 ? step.remedy()
-                : remediesKeepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data");
+                : remediesKeepingData(
+                        step,
+                        step.library() == null
+                                ? Remedies.forSubclassOf(base) + "; if it holds no data"
+                                : "keep its data in supported types; " + IF_SERVICE);
         refuse(step, "which extends " + base + " and inherits its state", remedy);
     }
 
@@ -62,8 +70,10 @@ final class ObstacleReport {
         if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.displayName() + ", " + reason + ", so it cannot be "
-                            + (isStored ? "saved" : "captured") + "; " + remedy,
-                    /* certain= */ true));
+                            + (isStored ? "saved" : "captured") + "; "
+                            + remedy,
+                    /* certain= */ true,
+                    step.library()));
         }
     }
 
@@ -73,13 +83,14 @@ final class ObstacleReport {
                     step.path() + " is a " + step.displayName()
                             + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
                             + step.remedy(),
-                    /* certain= */ false));
+                    /* certain= */ false,
+                    step.library()));
         }
     }
 
     /** Records that a step is reported. Returns false if it is hidden, or the same field was reported before. */
     private boolean markReported(Step step) {
-        return !step.hidden() && reported.add(step.displayName() + "; " + step.remedy());
+        return !step.hidden() && reported.add(step.displayName() + "; " + step.remedy() + step.library());
     }
 
     /** Adds a JDK type to {@link #withoutSerializer} if it cannot be saved. A mere supertype needs no serializer. */
@@ -87,6 +98,13 @@ final class ObstacleReport {
         if (!step.hidden() && !step.isSupertype() && TypeVerdicts.isPlatform(name) && JdkTypes.isUnsupported(name)) {
             // A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured.
             String remedy = JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
+            if (step.library() != null) {
+                obstacles.add(new Obstacle(
+                        step.path() + " has no serializer; " + inLibrary(step.library(), step),
+                        /* certain= */ false,
+                        step.library()));
+                return;
+            }
             withoutSerializer.put(
                     step.path(),
                     step.path() + " is a " + step.displayName() + ", which has no serializer, so it cannot be saved; "
@@ -103,12 +121,22 @@ final class ObstacleReport {
      * Describes a problem with a field of a class. The user cannot change a library's class, so its problem is reported
      * for the application's field that leads to it.
      */
-    String inField(ClassModel type, String field, String problem, String remedy) {
+    String inField(ClassModel type, String field, String problem, String remedy, boolean holdsCollection) {
         Step step = libraryClasses.get(type.name());
         return step == null
                 ? type.simpleName() + "." + field + " " + problem + "; " + remedy
                 : step.path() + " is a " + step.displayName() + ", whose field " + field + " " + problem + "; "
-                        + remediesKeepingData(step, Remedies.UNCAPTURABLE);
+                        + remediesKeepingData(step, "keep its data in supported types; " + IF_SERVICE)
+                        + (holdsCollection ? "" : "; " + EphemeralSetting.advice(type.binaryName(), field));
+    }
+
+    boolean isOfLibrary(ClassModel type) {
+        return libraryClasses.containsKey(type.name());
+    }
+
+    /** The step's own remedy would drop the whole object of the library, with all its data. */
+    private static String inLibrary(StateWalk.LibraryField field, Step step) {
+        return remediesKeepingData(step, IF_SERVICE) + "; " + EphemeralSetting.advice(field.className(), field.name());
     }
 
     /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */

@@ -81,7 +81,7 @@ public final class UnwovenClasses {
                     ? "whose serialized form ignores @Ephemeral and @AfterRecovery"
                     : null;
         }
-        if (needsInitializers(type, index)) {
+        if (!needingInitializers(type, index).isEmpty()) {
             return "whose transient fields recovery would neither restore nor initialize";
         }
         // The remaining reasons are values that a constructor creates. The runtime supports the known libraries by
@@ -100,7 +100,7 @@ public final class UnwovenClasses {
     }
 
     private static boolean hasAnnotationsThatFormIgnores(ClassModel type) {
-        return type.fields().stream().anyMatch(each -> !each.isTransient() && each.isEphemeral())
+        return type.fields().stream().anyMatch(each -> !each.isTransient() && each.hasEphemeralAnnotation())
                 || type.methods().stream()
                         .anyMatch(each ->
                                 each.annotation(TransientFields.AFTER_RECOVERY).isPresent());
@@ -175,9 +175,10 @@ public final class UnwovenClasses {
     }
 
     private static boolean isUnsaveable(FieldModel field) {
-        return field.isEphemeral()
-                || !State.isData(field)
-                || UTILITY_TYPES.matcher(field.descriptor()).matches();
+        return !field.isEphemeralByDeclaration()
+                && (field.isEphemeral()
+                        || !State.isData(field)
+                        || UTILITY_TYPES.matcher(field.descriptor()).matches());
     }
 
     /** Returns whether an initializer assigns null, 0 or false. */
@@ -185,13 +186,27 @@ public final class UnwovenClasses {
         return initializer.code().stream().allMatch(each -> RESETTING.contains(each.opcode()));
     }
 
-    /** Returns whether a serializable class has transient fields that only its constructor initializes. */
-    private static boolean needsInitializers(ClassModel type, ClassIndex index) {
-        return isConcrete(type)
-                && isSerializable(type, index)
-                && unwovenHierarchy(type, index).stream()
-                        .flatMap(each -> TransientInitializers.of(each, index).values().stream())
-                        .anyMatch(each -> !isReset(each));
+    /**
+     * Returns the transient fields of a serializable class that only its constructor initializes, except the final ones
+     * that are declared ephemeral, which the runtime checks.
+     */
+    public static List<FieldModel> needingInitializers(ClassModel type, ClassIndex index) {
+        if (!isConcrete(type) || !isSerializable(type, index)) {
+            return List.of();
+        }
+        return unwovenHierarchy(type, index).stream()
+                .flatMap(declarer -> TransientInitializers.of(declarer, index).entrySet().stream()
+                        .filter(each -> !isReset(each.getValue()))
+                        .flatMap(each -> declarer.field(each.getKey()).stream()))
+                .filter(each -> !each.isEphemeralByDeclaration() || (each.isTransient() && !each.isFinal()))
+                .toList();
+    }
+
+    /** Returns whether the runtime rejects the objects of a class that is {@linkplain #whyUnsaveable unsaveable}. */
+    public static boolean isRejectedAtRunTime(ClassModel type, ClassIndex index) {
+        return !SerialForms.isDefined(type, index)
+                && needingInitializers(type, index).isEmpty()
+                && type.fields().stream().noneMatch(FieldModel::hasEphemeralAnnotation);
     }
 
     /** Returns whether a class that is not serializable has transient fields, and all are {@link #isDerived}. */
