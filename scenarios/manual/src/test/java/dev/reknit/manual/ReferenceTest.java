@@ -134,7 +134,7 @@ class ReferenceTest {
             bytes in those stored objects         | runtime.durable.changes.WatchList.MAX_ARGUMENT_BYTES
             elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS
             references searched                   | runtime.state.KeptParts.MAX_REFERENCES
-            seconds that shutdown waits           | runtime.durable.checkpoint.CheckpointTask.MAX_SHUTDOWN_WAIT_SECONDS
+            seconds that shutdown waits           | runtime.durable.checkpoint.CallStillRunningException.WAIT_SECONDS
             waits for an outbox                   | runtime.durable.Delivery.LONGEST_WAIT_SECONDS
             """)
     void limit_isThatOfTheCode(String quantity, String constant) throws Exception {

@@ -307,6 +307,7 @@ public final class FolderStore implements Store {
     @Override
     public void close() {
         log.close();
+        // Like the wait for the log, this has no limit: a hung operation could resume under the folder's next owner.
         long stamp = changes.writeLock();
         isClosed = true;
         changes.unlockWrite(stamp);

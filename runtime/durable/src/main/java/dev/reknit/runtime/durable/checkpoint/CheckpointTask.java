@@ -55,8 +55,6 @@ final class CheckpointTask {
      */
     private static final int MAX_INCREMENTS = 256;
 
-    private static final long MAX_SHUTDOWN_WAIT_SECONDS = 5;
-
     /** The maximum number of attempts to encode a state whose collections another thread is changing. */
     private static final int MAX_ATTEMPTS = 5;
 
@@ -197,7 +195,7 @@ final class CheckpointTask {
             }
         }
         try {
-            return object.lock().tryLock(MAX_SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
+            return object.lock().tryLock(CallStillRunningException.WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException impossible) {
             throw new AssertionError("the thread that writes checkpoints was interrupted", impossible);
         }
@@ -483,9 +481,7 @@ final class CheckpointTask {
                     + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
                     + " checkpoint in it; if it needs the time, raise its lockTimeout");
         }
-        IllegalStateException busy = new IllegalStateException(
-                "No checkpoint of " + object + " is written at shutdown: a call on it is still running after "
-                        + MAX_SHUTDOWN_WAIT_SECONDS + " s. Journaled calls are durable");
+        IllegalStateException busy = new CallStillRunningException(object);
         store.failed(object, busy);
         return busy;
     }

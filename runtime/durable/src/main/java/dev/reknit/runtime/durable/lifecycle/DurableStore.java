@@ -68,7 +68,6 @@ import org.jspecify.annotations.Nullable;
  * object has an instance of this class to itself ({@link #openForOneObject}).
  */
 public final class DurableStore {
-
     /**
      * Limits how often the journal is pruned, since pruning visits every indexed object. With n indexed objects, the
      * journal is pruned once per n / OBJECTS_PER_CHECKPOINT checkpoints.
@@ -607,9 +606,12 @@ public final class DurableStore {
             context.markClosed();
             saves.close(durables());
             writer.shutdown();
-            endRun(Durability.ASYNC);
-            context.extensions().forEach(StoreExtension::closed);
-            SoleWriter.release(store);
+            try { // Only from here on can no object write.
+                endRun(Durability.ASYNC);
+                context.extensions().forEach(StoreExtension::closed);
+            } finally {
+                SoleWriter.release(store);
+            }
         }
     }
 

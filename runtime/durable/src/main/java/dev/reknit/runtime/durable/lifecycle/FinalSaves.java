@@ -1,15 +1,17 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.durable.checkpoint.CallStillRunningException;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Saves the objects of a store that stops while other threads use them. The exit of the JVM only runs {@link
@@ -20,11 +22,13 @@ final class FinalSaves {
     /** How often an object is checkpointed while other threads keep changing it. */
     private static final int MAX_ROUNDS = 3;
 
-    /** Whether the last checkpoint of each object has succeeded. A failed one was reported, and is not repeated. */
-    private final Map<DurableObject, Boolean> succeeded = new HashMap<>();
+    /** The last checkpoint of each object. */
+    private final Map<DurableObject, CompletableFuture<Ending>> requested = new HashMap<>();
 
     /** The objects whose calls have outlasted one grace period, and get no second one. */
     private final Set<DurableObject> overdue = new HashSet<>();
+
+    private record Ending(long changesBefore, @Nullable Throwable failure) {}
 
     void saveChanged(List<DurableObject> objects) {
         List<DurableObject> changed = objects;
@@ -35,23 +39,27 @@ final class FinalSaves {
 
     /** Checkpoints the changed objects, and returns those that other threads have changed again meanwhile. */
     private List<DurableObject> saveRound(List<DurableObject> objects) {
-        Map<DurableObject, CompletableFuture<Boolean>> requested = new LinkedHashMap<>();
-        for (DurableObject each : objects) {
-            if (each.context().isReady()) {
-                requested.put(
-                        each,
-                        each.checkpointer()
-                                .request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
-                                .handle((done, failure) -> failure == null));
-            }
+        List<DurableObject> ready =
+                objects.stream().filter(each -> each.context().isReady()).toList();
+        for (DurableObject each : ready) {
+            long changes = each.context().measures().changes();
+            var written = each.checkpointer().request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false);
+            requested.put(each, written.handle((done, failure) -> new Ending(changes, failure)));
         }
-        requested.forEach((each, written) -> succeeded.put(each, written.join()));
-        return requested.keySet().stream().filter(this::needsSave).toList();
+        requested.values().forEach(CompletableFuture::join);
+        return ready.stream().filter(this::needsSave).toList();
     }
 
+    /** A failure was reported, and would only recur, unless its cause is a call that has ended since. */
     private boolean needsSave(DurableObject object) {
-        Boolean last = succeeded.get(object);
-        return last == null || (last && object.context().measures().changes() > 0);
+        CompletableFuture<Ending> last = requested.get(object);
+        long changes = object.context().measures().changes();
+        if (last != null
+                && last.join().failure instanceof CompletionException wrapper
+                && wrapper.getCause() instanceof CallStillRunningException) {
+            return !object.context().lock().isLocked() || changes != last.join().changesBefore;
+        }
+        return last == null || (last.join().failure == null && changes > 0);
     }
 
     void awaitWork(List<DurableObject> objects, GracePeriod grace) {

@@ -1,13 +1,12 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.durable.checkpoint.CallStillRunningException;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import java.util.concurrent.TimeUnit;
 
 /** The time that one step of a close waits for running calls, in total for all objects. It begins at construction. */
 public final class GracePeriod {
-    private static final long SECONDS = 5;
-
-    private final long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+    private final long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CallStillRunningException.WAIT_SECONDS);
 
     /** Waits until the running call and deliveries of an object have ended. Returns false if the call has not. */
     public boolean awaitWork(ObjectContext object) {

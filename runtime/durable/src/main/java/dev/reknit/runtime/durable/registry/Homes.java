@@ -153,7 +153,6 @@ final class Homes implements OtherStores {
     }
 
     void close() {
-
         all().forEach(this::close);
     }
 
