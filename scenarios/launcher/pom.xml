@@ -10,7 +10,7 @@
 
     <artifactId>reknit-test-launcher</artifactId>
     <name>Reknit: launcher for tests</name>
-    <description>Starts the child JVMs of tests.</description>
+    <description>Starts the child JVMs of tests, and selects the cases of long sweeps.</description>
 
     <properties>
         <unpublished>true</unpublished>
@@ -22,6 +22,11 @@
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter-api</artifactId>
             <scope>provided</scope>
         </dependency>
     </dependencies>

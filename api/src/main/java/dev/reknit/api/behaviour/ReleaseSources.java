@@ -175,10 +175,12 @@ final class ReleaseSources {
                 && !(COMPILED.matcher(path).matches() && TestCode.isSame(before, after, testAnnotations));
     }
 
-    /** A test that has moved to {@code -Pfull} is still the same test. */
+    /** A test that has moved to {@code -Pfull}, or has left cases to {@code -Pslow}, is still the same test. */
     private static String withoutTier(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1)
                 .replace("import org.junit.jupiter.api.Tag;\n", "")
+                .replace("import dev.reknit.launcher.SlowExcept;\n", "")
+                .replaceAll("@SlowExcept\\([\\d{}, ]+\\)\\s*", "")
                 .replaceAll("@Tag\\(\"integration\"\\)\\s*", "");
     }
 

@@ -76,6 +76,15 @@ class ReleaseTestsTest {
     }
 
     @Test
+    void testThatLeavesCasesToTheSlowTier_isUnchanged() throws IOException {
+        String path = TESTS + "SweepTest.java";
+        String source = "package p;\n%sclass SweepTest { %s@ParameterizedTest void sweep(int size) {} }";
+        write(released, path, source.formatted("", ""));
+        write(current, path, source.formatted("import dev.reknit.launcher.SlowExcept;\n", "@SlowExcept({1, 3})\n"));
+        assertThat(select(false)).isEmpty();
+    }
+
+    @Test
     void changedResource_selectsTheTestsThatNameIt() throws IOException {
         write(current, "core/src/test/resources/golden/sums.txt", "changed");
         assertThat(select(false)).containsExactly("p.HiddenTest");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.benchmarks.incident.Incident.Kind;
 import dev.reknit.benchmarks.incident.Incident.Traffic;
+import dev.reknit.launcher.SlowExcept;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +29,7 @@ class RandomIncidentsTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void resilient_getsMostOfThePossibleAnswers(Kind kind) {
         for (int i = 0; i < DRAWS; i++) {
             Incident incident = draw(kind, i % 2 == 1);

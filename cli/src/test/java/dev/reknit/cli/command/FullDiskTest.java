@@ -8,6 +8,7 @@ import dev.reknit.cli.ShippedShops;
 import dev.reknit.cli.ShippedShops.Moment;
 import dev.reknit.cli.Shops;
 import dev.reknit.launcher.ChildJvm;
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,7 @@ class FullDiskTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void restart_freesTheRetainedJournal(Outage outage, @TempDir Path root) throws Exception {
         Path volume = Files.createDirectory(root.resolve("volume"));
         assumeTrue(canMount(volume), "needs unshare, and the right to mount a tmpfs");

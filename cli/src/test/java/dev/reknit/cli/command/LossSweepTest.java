@@ -9,6 +9,7 @@ import dev.reknit.cli.ConfiguredStore;
 import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.Shop;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -83,6 +84,7 @@ class LossSweepTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @SlowExcept(1)
     void faultInAnyFile_isReportedOrHarmlessAndRepairedWithoutLoss(boolean encrypted) throws IOException {
         keys = encrypted ? ConfiguredStore.keys(root, "k1") : null;
         Path original = root.resolve("original");

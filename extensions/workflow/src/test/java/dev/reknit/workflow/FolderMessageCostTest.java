@@ -2,6 +2,7 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
@@ -32,6 +33,7 @@ class FolderMessageCostTest {
 
     @ParameterizedTest
     @EnumSource(Load.class)
+    @SlowExcept(1)
     void tenTimesTheMessages_costAtMostTwelveTimesAsMuch(Load load) {
         measure(load, 2); // Loads the classes.
         Cost small = measure(load, SIZE);

@@ -4,6 +4,7 @@ import static dev.reknit.libraries.Program.Way.AGENT;
 import static dev.reknit.libraries.Program.Way.BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import java.util.List;
@@ -256,6 +257,7 @@ class AdviceTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void followingTheAdvice_keepsTheDataWithoutAWarning(Way way) throws Exception {
         List<Case> cases = Stream.concat(OF_BUILD.stream(), OF_CALLS.stream()).toList();
         Project project = project(way, cases, Case::right);
@@ -269,6 +271,7 @@ class AdviceTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void largeLibraryMap_isReportedByItsField_andAHashMapIsNot(Way way) throws Exception {
         String body = "final Map<Integer, Integer> prices = new %s(); Object show() { step(); return prices.size(); }"
                 + " @Journaled void step() { for (int i = prices.size(); i <= 10_000; i++) { prices.put(i, i); } prices.put(0, 1); }";
@@ -292,6 +295,7 @@ class AdviceTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void codec_savesAnUnsupportedType_andPrecedesANewerSerializer(Way way) throws Exception {
         String codec = """
                 package com.acme;

@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -24,6 +25,7 @@ class EarlierStoresTest {
      */
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void wovenLibraryObjectsAndReplayedCalls_openAndContinue(Program.Way way) throws Exception {
         unpack("a733de17", folder);
         Program program = new Program(way, folder, "earlier");
@@ -44,6 +46,7 @@ class EarlierStoresTest {
      */
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void serializedFormsOfLibraryObjects_openAndContinue(Program.Way way) throws Exception {
         unpack("965233e2", folder);
 

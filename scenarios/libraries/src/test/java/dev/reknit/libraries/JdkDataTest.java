@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -20,6 +21,7 @@ class JdkDataTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void failuresKillsAndShutdowns_leaveEveryTypeEqualToTheModel(Way way) throws Exception {
         Program program = new Program(way, folder, "jdk");
 
@@ -32,6 +34,7 @@ class JdkDataTest {
     /** Release 965233e2 ran the program {@code replayed} once. Both of its classes logged calls then. */
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void classesThatWorkedByReplay_recoverTheirStore(Way way) throws Exception {
         try (FileSystem fixture = FileSystems.newFileSystem(Path.of("src/test/resources/965233e2-replayed.zip"))) {
             Path store = Files.createDirectory(folder.resolve("reknit-store"));
@@ -54,6 +57,7 @@ class JdkDataTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void secureRandomThatIsNullBetweenCalls_worksByReplay_whereverItIsReset(Way way) throws Exception {
         Project project = new Project(way, folder).unverified().module("""
                 package com.acme;

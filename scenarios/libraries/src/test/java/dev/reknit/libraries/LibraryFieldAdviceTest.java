@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +42,7 @@ class LibraryFieldAdviceTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void error_namesTheFieldOfTheApplication_andItsRemediesWork(Way way) throws Exception {
         Project wrong = new Project(way, folder).module(SHOP.formatted(HEADERS));
         assertThat(String.join("\n", way == Way.BUILD ? wrong.problems() : wrong.runDespiteErrors(MAIN)))

@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ class LibraryStateTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void failuresKillsAndShutdowns_leaveEveryTypeEqualToTheModel(Program.Way way) throws Exception {
         Program program = new Program(way, folder, "libraries", "dependency");
         String newer = System.getProperty("reknit.libraries.newer", "");

@@ -3,6 +3,7 @@ package dev.reknit.libraries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ class LibraryUpgradeTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void valuesOfOlderReleases_areRecoveredAndChanged(Program.Way way) throws Exception {
         Program older = Program.withOlderLibraries(way, folder, "upgrade");
         Program newer = new Program(way, folder, "upgrade");

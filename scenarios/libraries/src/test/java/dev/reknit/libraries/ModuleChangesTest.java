@@ -3,6 +3,7 @@ package dev.reknit.libraries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,7 @@ class ModuleChangesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void changeOutsideOfCalls_isSaved_andALostBackReferenceIsReported(Program.Way way) throws Exception {
         assertThatThrownBy(() -> project(way, "wrong", "transient").run(MAIN))
                 .hasMessageContaining("Shop.carts[0].order.lines[0].order is transient")
@@ -87,6 +89,7 @@ class ModuleChangesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void replacedFinalField_isReported_andRecoveredByTheAttribute(Program.Way way) throws Exception {
         Project kept = numbered(way, false);
         assertThat(kept.run(MAIN, "101")).containsExactly("101 1");

@@ -5,6 +5,7 @@ import static dev.reknit.libraries.Program.Way.BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DiskFolder;
@@ -141,6 +142,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void unwovenClass_keepsItsTransientDataAndHonoursAnnotations(Way way) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private transient boolean paid;")
                 .replace("class Entity { int id; }", """
@@ -172,6 +174,7 @@ class ModulesTest {
                 "@Ephemeral private final transient Map<String, String> cache = new HashMap<>();",
                 "private final java.time.Clock clock = java.time.Clock.tickSeconds(java.time.ZoneOffset.UTC);"
             })
+    @SlowExcept(1)
     void classThatNeedsWeaving_failsTheBuildUntilItsModuleIsState(String member) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private boolean paid; " + member);
 
@@ -188,6 +191,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void everyWayOfChangingAnUnwovenObject_isSavedAndRolledBack(Way way) throws Exception {
         String cart = """
                 package com.acme.domain;
@@ -312,6 +316,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void fieldsOfABaseEntity_areSavedWithItsSubclasses(Way way) throws Exception {
         String entity =
                 "package com.acme.domain; public abstract class Entity { protected long id; final Object lock = null; }";
@@ -469,6 +474,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void transientFieldsThatRollbackRestores_areReportedUntilTheModuleIsState(Way way) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private transient boolean paid;");
         String till = """
@@ -538,6 +544,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void verification_reportsACacheOnlyIfItsModuleIsState(Way way) throws Exception {
         // The agent weaves a class that caches its hash code, even in a library.
         String order = ORDER.replace(
@@ -642,6 +649,7 @@ class ModulesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void timeThatAnotherModuleReads_isRecordedForReplay(Way way) throws Exception {
         String ids =
                 "package org.ids; public class Ids { public static long next() { return System.nanoTime() + new Random().nextLong(); } }";

@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,6 +172,7 @@ class PackagingTest {
 
     @ParameterizedTest
     @MethodSource("variants")
+    @SlowExcept(1)
     void reportRollbackAndRecovery_agree_andAKillLosesNoAcknowledgedCall(Variant variant) throws Exception {
         String seed = String.valueOf(Long.getLong("reknit.seed", new Random().nextLong()));
         Project project = project(variant);

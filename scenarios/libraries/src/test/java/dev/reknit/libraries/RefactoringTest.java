@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -30,6 +31,7 @@ class RefactoringTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void stateIsRecovered_orRejectedWithAdviceThatWorks(Program.Way way) throws Exception {
         Program first = Program.release(way, folder, "refactoring", 1);
         run(first, 1);

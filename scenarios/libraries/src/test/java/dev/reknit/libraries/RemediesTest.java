@@ -8,6 +8,7 @@ import static dev.reknit.libraries.UsageMistakes.OF_USAGE;
 import static dev.reknit.libraries.ValueMistakes.OF_VALUES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,6 +123,7 @@ class RemediesTest {
     @ParameterizedTest
     @CsvSource({"com.google.common.collect, this version of its library lacks", "org.rates, If a library has dropped it"
     })
+    @SlowExcept(1)
     void classThatALibraryLacks_isRejectedUntilTheFormerVersionHasMovedItsValues(String library, String reason)
             throws Exception {
         String former = """

@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +71,7 @@ class SharedPartsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BUILD", "AGENT"})
+    @SlowExcept(1)
     void onlyImmutableParts_areSharedAndReadByAtomicCalls(Way way) throws Exception {
         Project project = new Project(way, folder).module(PROGRAM);
 

@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,7 @@ class TypeParametersTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void containers_areRecovered_andTheirNumbersAreWidened(Way way) throws Exception {
         Project project = new Project(way, folder).module(CONTAINERS).module(SHOP);
         assertThat(project.run(MAIN)).containsExactly("0 {a=[0]}{b=[0]}{c=0}[d]");

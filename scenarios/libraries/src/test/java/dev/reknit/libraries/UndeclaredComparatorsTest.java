@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +94,7 @@ class UndeclaredComparatorsTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void newStore_keepsTheOrders_alsoOnceTheClassIsWoven(Way way) throws Exception {
         String shop = SHOP.replace("// MORE", """
                         final com.google.common.collect.Multimap<String, String> index =
@@ -117,6 +119,7 @@ class UndeclaredComparatorsTest {
     /** The release ran this program with the argument {@code a}, after it had used another durable class. */
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void storeOfTheRelease_opensAndTakesCheckpoints(Way way) throws Exception {
         EarlierStoresTest.unpack("965233e2-comparators", folder);
         Project project = new Project(way, folder).module(BY, SHOP);
@@ -128,6 +131,7 @@ class UndeclaredComparatorsTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void storeOfTheRelease_keepsTheOrders_ifItsWrappersAreWovenAfterACall(Way way) throws Exception {
         EarlierStoresTest.unpack("965233e2-comparators", folder);
 
@@ -143,6 +147,7 @@ class UndeclaredComparatorsTest {
             BUILD | (a, b) -> b.compareTo(a), (a, b) -> a.compareTo(b) | new Down(), (a, b) -> a.compareTo(b)
             AGENT | new Down(), (a, b) -> a.compareTo(b)               | new Down(), new Up()
             """)
+    @SlowExcept(1)
     void comparatorThatBecomesSaveable_isNotMistakenForAnotherOfItsField(Way way, String before, String after)
             throws Exception {
         String shop = """
@@ -181,6 +186,7 @@ class UndeclaredComparatorsTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void mutableComparatorsAndOtherConstants_areRejectedUntilAFieldDeclaresThem(Way way) throws Exception {
         String parts = """
                 package com.acme;

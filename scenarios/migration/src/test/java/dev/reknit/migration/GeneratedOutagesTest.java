@@ -3,6 +3,7 @@ package dev.reknit.migration;
 import static dev.reknit.migration.GeneratedSettings.NAMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
@@ -61,6 +62,7 @@ class GeneratedOutagesTest {
 
     @ParameterizedTest
     @MethodSource("files")
+    @SlowExcept(1)
     void bothLibraries_behaveAlike(int file, @TempDir Path folder, VirtualTime time) throws Exception {
         long seed = Long.getLong("reknit.seed", System.nanoTime()) + file;
         System.out.println("reknit.seed = " + (seed - file));

@@ -2,6 +2,7 @@ package dev.reknit.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.Environment;
 import dev.reknit.spring.ReknitApplication;
 import dev.reknit.testkit.ReknitTest;
@@ -48,6 +49,7 @@ class GeneratedSettingsTest {
 
     @ParameterizedTest
     @MethodSource("files")
+    @SlowExcept(1)
     void bothLibraries_behaveAlike(int file, @TempDir Path folder, VirtualTime time) throws Exception {
         long seed = Long.getLong("reknit.seed", System.nanoTime()) + file;
         System.out.println("reknit.seed = " + (seed - file));

@@ -3,6 +3,7 @@ package dev.reknit.programs;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.programs.Mutant.Defect;
 import dev.reknit.programs.ShippingTrial.Size;
 import dev.reknit.runtime.state.Verification.Level;
@@ -59,6 +60,7 @@ class DefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_OWNERSHIP")
+    @SlowExcept(1)
     void defectOfOwnership_isDetectedByVerification(Defect defect) {
         assertThatThrownBy(() -> new Mutant(defect).run(SequentialShippingPrograms.class))
                 .isInstanceOf(AssertionError.class)
@@ -75,6 +77,7 @@ class DefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_CALLS")
+    @SlowExcept(1)
     void defectOfCommandLogging_isDetected(Defect defect) {
         assertFound(defect, Suite.class);
     }

@@ -2,6 +2,7 @@ package dev.reknit.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ class CombinedClassesTest {
 
     @ParameterizedTest
     @MethodSource("classPaths")
+    @SlowExcept(1)
     void onlyTheChangesOfReturnedResults_surviveAKill(String classPath) throws IOException {
         try (Application application = new Application(classPath, folder)) {
             assertThat(application.run("book-rooms inn").lines())

@@ -2,6 +2,7 @@ package dev.reknit.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +17,7 @@ class PacksTest {
     Path folder;
 
     @SinceFormat4
+    @SlowExcept(1)
     void store_isRecoveredAndContinued(Release release) throws IOException {
         release.unpack("packs", folder);
         String written;

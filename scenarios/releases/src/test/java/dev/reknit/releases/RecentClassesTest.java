@@ -2,6 +2,7 @@ package dev.reknit.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -29,12 +30,14 @@ class RecentClassesTest {
 
     @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#since6694f5d6")
+    @SlowExcept(3)
     void earlierAnnotations_takeEffect(Release release) throws IOException {
         new WovenClassesTest().stampedGates_haveAllTheseEffects(release, folder);
     }
 
     @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#since6694f5d6")
+    @SlowExcept(1)
     void durableClasses_writeAStoreThatClassesOfThisBuildRecover(Release release) throws IOException {
         String written;
         try (Application application = new Application(release.wovenClasses(), folder)) {

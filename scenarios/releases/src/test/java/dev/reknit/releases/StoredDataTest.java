@@ -4,6 +4,7 @@ import static dev.reknit.releases.Uuids.isPredictable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ class StoredDataTest {
     }
 
     @RecentReleases
+    @SlowExcept(2)
     void store_isRecoveredByClassesOfTheRelease(Release release) throws IOException {
         recoverStore(release, release.wovenClasses());
     }
@@ -53,6 +55,7 @@ class StoredDataTest {
     }
 
     @RecentReleases
+    @SlowExcept(1)
     void backupsOfAStore_areRestoredAndContinued(Release release) throws IOException {
         release.unpack("backups", folder);
         String restore = "reknit restore backups --key-variable KEYS --to reknit-store --replace";
@@ -76,6 +79,7 @@ class StoredDataTest {
     }
 
     @RecentReleases
+    @SlowExcept(1)
     void backupsOfAStore_getANewKey(Release release) throws IOException {
         release.unpack("backups", folder);
         String next =
@@ -128,6 +132,7 @@ class StoredDataTest {
     }
 
     @RecentReleases
+    @SlowExcept(1)
     void primary_resumesShippingToItsStandby(Release release) throws IOException {
         release.unpack("site", folder);
         String written;
@@ -147,6 +152,7 @@ class StoredDataTest {
     }
 
     @EachRelease
+    @SlowExcept(2)
     void cluster_recoversSnapshotsAndLaterEntries(Release release) throws IOException {
         release.unpack("cluster", folder);
         List<Integer> ports = RaftPorts.relocate(folder);
@@ -176,6 +182,7 @@ class StoredDataTest {
     }
 
     @RecentReleases
+    @SlowExcept(1)
     void clusterMember_isRecoveredIntoAStore(Release release) throws IOException {
         release.unpack("cluster", folder);
         try (Application application = start("store.default.folder=recovered", Setup.LOCKS)) {
@@ -187,6 +194,7 @@ class StoredDataTest {
     }
 
     @EachRelease
+    @SlowExcept(2)
     void database_keepsStoresLocksDecisionsAndQuorum(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("database", folder);

@@ -3,6 +3,7 @@ package dev.reknit.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,16 +22,19 @@ class UnfinishedRunsTest {
     Path folder;
 
     @SinceFormat4
+    @SlowExcept(1)
     void runsInAFolder_areCompletedByClassesOfThisBuild(Release release) throws IOException {
         completeInFolder(release, Release.THIS_BUILD);
     }
 
     @SinceFormat4
+    @SlowExcept(2)
     void runsInAFolder_areCompletedByClassesOfTheRelease(Release release) throws IOException {
         completeInFolder(release, release.wovenClasses());
     }
 
     @SinceFormat4
+    @SlowExcept(1)
     void sharedStore_keepsItsObjectsAndCompletesItsRuns(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared", folder);

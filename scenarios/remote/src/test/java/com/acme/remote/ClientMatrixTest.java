@@ -10,6 +10,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
@@ -174,6 +175,7 @@ class ClientMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cells")
+    @SlowExcept({1, 12, 23, 34, 45, 56, 67, 78, 89, 100, 111, 122, 133, 144, 155, 166})
     void attempts_areThoseOfTheManual(Cell cell, VirtualTime time, RecordedEvents events) throws Exception {
         CountingServer faulty = new CountingServer(cell.behavior);
         CountingServer healthy = new CountingServer(Behavior.HEALTHY);

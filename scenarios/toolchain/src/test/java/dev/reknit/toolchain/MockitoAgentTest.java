@@ -3,6 +3,7 @@ package dev.reknit.toolchain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.launcher.ChildJvm;
+import dev.reknit.launcher.SlowExcept;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -166,6 +167,7 @@ class MockitoAgentTest {
 
     @ParameterizedTest
     @MethodSource("orders")
+    @SlowExcept(1)
     void classesOfTheAgent_areMockedCoveredAndSwapped(String order) throws Exception {
         assertWorksWith(order);
 

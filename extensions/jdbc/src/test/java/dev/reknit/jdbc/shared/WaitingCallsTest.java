@@ -9,6 +9,7 @@ import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.JakartaTransactions;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.transaction.Narayana;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.samples.postgres.FaultProxy;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.util.ArrayList;
@@ -91,6 +92,7 @@ class WaitingCallsTest {
     /** To the server, a process whose traffic is dropped is paused. One of its calls holds a row, and three wait. */
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void pausedProcess_delaysTheOthersByLessThanItsLease(Owner owner) throws Exception {
         String url = server.newSchemaUrl();
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
@@ -133,6 +135,7 @@ class WaitingCallsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SPRING", "JAKARTA"})
+    @SlowExcept(1)
     void slowCallsInTheApplicationsTransaction_keepTheirLocks_alsoAfterAWait(Owner owner) {
         try (HikariDataSource pool = pool(server.newSchemaUrl());
                 SharedNode node = new SharedNode(pool).set("lease", "4s").set("timeout", "1s")) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.Instance;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
@@ -71,6 +72,7 @@ class PostgresMessageCostTest {
 
     @ParameterizedTest
     @EnumSource(Load.class)
+    @SlowExcept(1)
     void tenTimesTheMessages_haveALinearCost(Load load) {
         Cost small = measure(load, SIZE);
         Cost large = measure(load, 10 * SIZE);

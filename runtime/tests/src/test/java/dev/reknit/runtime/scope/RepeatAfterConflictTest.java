@@ -13,6 +13,7 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
 import dev.reknit.launcher.ChildJvm;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RepeatAfterConflictTest {
     @ParameterizedTest
     @ValueSource(strings = {"nested", "idempotent", "pool", "timeout"})
+    @SlowExcept(1)
     void conflict_endsTheEnclosingCalls_butNoLaterOne(String first) throws Exception {
         Process process = ChildJvm.java()
                 .main(Calls.class, first)

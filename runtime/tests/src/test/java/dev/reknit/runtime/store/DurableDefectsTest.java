@@ -5,6 +5,7 @@ import static dev.reknit.runtime.store.Mutation.plus;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.durable.DurableSuite;
 import dev.reknit.runtime.durable.commands.RefusalSuite;
 import dev.reknit.runtime.durable.lifecycle.LivesSuite;
@@ -86,6 +87,7 @@ class DurableDefectsTest {
 
     @ParameterizedTest
     @FieldSource("DEFECTS")
+    @SlowExcept(1)
     void defect_failsTheSuite(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(DurableSuite.OfCommands.class))

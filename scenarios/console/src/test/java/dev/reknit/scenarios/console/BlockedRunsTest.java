@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.acme.Stuck;
 import dev.reknit.cli.Reknit;
 import dev.reknit.launcher.ChildJvm;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
@@ -81,6 +82,7 @@ class BlockedRunsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"folder", "encrypted"})
+    @SlowExcept(1)
     void eachRowOfTheTable_isFreedByItsCommand(String store) throws Exception {
         configure(store);
         start(Stuck.class.getName(), "prepare");

@@ -3,6 +3,7 @@ package dev.reknit.libraries.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.threads.Application.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class ChangedKeysTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT", "VIRTUAL_THREADS"})
+    @SlowExcept(1)
     void randomCalls_leaveEachTableAsItWas(Setup setup) throws Exception {
         assumeTrue(setup.isAvailable(), "needs the newer JDK");
 

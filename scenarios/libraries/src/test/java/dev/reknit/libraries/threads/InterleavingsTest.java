@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.threads.Application.Setup;
 import dev.reknit.libraries.threads.Cell.Outcome;
 import dev.reknit.libraries.threads.Cell.Verdict;
@@ -110,6 +111,7 @@ class InterleavingsTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept({1, 4})
     void writeOfAnotherThread_staysOrIsReported(Setup setup) throws Exception {
         assumeTrue(setup.isAvailable(), "needs the newer JDK");
         List<Cell> selected =

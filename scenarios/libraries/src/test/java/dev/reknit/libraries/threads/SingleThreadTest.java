@@ -3,6 +3,7 @@ package dev.reknit.libraries.threads;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.threads.Application.Setup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +52,7 @@ class SingleThreadTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(1)
     void randomClasses_printTheRecordedResults(Setup setup) throws Exception {
         Map<String, CRC32> sums = new LinkedHashMap<>();
         for (String line : application.run(setup, "com.acme.Main", "run")) {

@@ -8,6 +8,7 @@ import com.google.common.collect.HashMultiset;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.reflect.Method;
@@ -118,6 +119,7 @@ class ViewsInLargeStateTest {
     @Tag("integration")
     @ParameterizedTest
     @MethodSource("collections")
+    @SlowExcept({1, 12, 23})
     void acknowledgedCalls_surviveACrash(Callable<Object> factory) throws Exception {
         Object sample = factory.call();
         List<Method> views = Stream.of(Collections.class.getMethods())

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.exhaustion;
 import static dev.reknit.runtime.durable.exhaustion.Child.require;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.durable.exhaustion.Visits.Kind;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -36,6 +37,7 @@ class ExhaustedStackTest {
     @Tag("integration")
     @ParameterizedTest
     @ValueSource(strings = {"-Xint", "-Xbatch -XX:TieredStopAtLevel=1", "-Xbatch -XX:-TieredCompilation"})
+    @SlowExcept({1, 2})
     void callAtEachDepth_endsCompletelyWithEachCompiler(String options, @TempDir Path folder) throws Exception {
         Child.assertPasses(folder, options, Sweep.class, options.equals("-Xint") ? 1 : 12_000);
     }

@@ -7,6 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.launcher.ChildJvm;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,7 @@ class CacheBoundsTest {
 
     @ParameterizedTest
     @MethodSource("writes")
+    @SlowExcept(1)
     void objectsLargerThanTheHeapInAll_areWrittenAndRead(Writes writes) throws IOException, InterruptedException {
         Process process = ChildJvm.java()
                 .options("-Xmx64m", "-XX:+ExitOnOutOfMemoryError", "-Dreknit.store.default.folder=" + folder)
