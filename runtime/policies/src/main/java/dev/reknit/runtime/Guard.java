@@ -7,6 +7,7 @@ import dev.reknit.Idempotent;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.StackWalker.Option;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -121,12 +122,18 @@ public final class Guard {
 
     /** Creates a guard that belongs to the given class; see {@link #of(String, PolicySettings...)}. */
     public static Guard of(Class<?> owner, String name, PolicySettings<?>... policies) {
-        return create(new Site(owner, name), List.of(policies), /* ordered= */ false);
+        return create(new Site(owner, name), List.of(policies), /* ordered= */ false, /* validates= */ true);
+    }
+
+    /** Creates a guard that its first call validates, so that the policies which settings disable get no meters. */
+    @Internal
+    public static Guard unvalidated(Class<?> owner, String name, PolicySettings<?>... policies) {
+        return create(new Site(owner, name), List.of(policies), /* ordered= */ false, /* validates= */ false);
     }
 
     /** Creates a guard like {@link #of}, with its policies in the given order, outermost first. */
     public static Guard inOrder(String name, PolicySettings<?>... outermostFirst) {
-        return create(new Site(caller(), name), List.of(outermostFirst), /* ordered= */ true);
+        return create(new Site(caller(), name), List.of(outermostFirst), /* ordered= */ true, /* validates= */ true);
     }
 
     /**
@@ -156,15 +163,16 @@ public final class Guard {
                         .orElse(Guard.class));
     }
 
-    private static Guard create(Site site, List<PolicySettings<?>> policies, boolean ordered) {
+    private static Guard create(Site site, List<PolicySettings<?>> policies, boolean ordered, boolean validates) {
         try {
             checkPolicyTypes(policies);
             GuardedLambda blocking = new GuardedLambda(site, /* asynchronous= */ false, policies, ordered);
             GuardedLambda asynchronous = new GuardedLambda(site, /* asynchronous= */ true, policies, ordered);
             // Validates the policies as written. The configuration is applied at the first call, as for a method.
-
-            PlanBuilder.link(blocking, null, Environment.current(), null);
-            PlanBuilder.link(asynchronous, null, Environment.current(), null);
+            if (validates) {
+                PlanBuilder.link(blocking, null, Environment.current(), null);
+                PlanBuilder.link(asynchronous, null, Environment.current(), null);
+            }
             Configuration.addGuard(site.owner(), site.member(), blocking.names());
             return new Guard(site, blocking, asynchronous);
         } catch (IllegalArgumentException wrong) {

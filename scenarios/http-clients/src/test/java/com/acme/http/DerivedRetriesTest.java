@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.spring.internal.http.ClientInternals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.ReactiveHttpOutputMessage;
+import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.client.RestClient;
@@ -49,6 +51,7 @@ class DerivedRetriesTest {
 
     @ParameterizedTest
     @CsvSource({"jdk,false", "reactor,false", "http-components,false", "jdk,true"})
+    @SlowExcept({2, 4})
     void retries_passInterceptorsAndFilters(String library, boolean keepsFinalFields) throws IOException {
         if (keepsFinalFields) {
             Object original = ReflectionTestUtils.getField(ClientInternals.class, FLAG);
@@ -93,6 +96,9 @@ class DerivedRetriesTest {
                 "ok [, ]",
                 url -> rest.get().uri(url).exchange((request, response) -> response.bodyTo(String.class)));
 
+        template.setRequestFactory(((InterceptingClientHttpRequestFactory) template.getRequestFactory()).getDelegate());
+        check("factory set again", "ok [, ]", url -> template.getForObject(url, String.class));
+
         assertThat(template.getInterceptors()).hasSize(1);
         rest.mutate().requestInterceptors(all -> assertThat(all).hasSize(1));
     }
@@ -110,8 +116,30 @@ class DerivedRetriesTest {
                 "repeatable",
                 "ok [v2, v2]",
                 put(web, request -> ClientRequest.from(request).body(whole, String.class)));
+        Flux<String> joined = Flux.defer(() -> passes.get() == 1 ? whole : Flux.just("v2"));
+        check(
+                "other chunks",
+                "ok [v2, v2]",
+                put(web, request -> ClientRequest.from(request).body(joined, String.class)));
+        check(
+                "value",
+                "ok [1, 2]",
+                put(web, request -> ClientRequest.from(request).body(new Text("" + passes))));
+        Flux<Integer> numbers = Flux.just(1, 2);
+        check(
+                "flushed",
+                "ok [1\n2\n, 1\n2\n]",
+                put(
+                        web,
+                        request -> ClientRequest.from(request)
+                                .header("Content-Type", "application/x-ndjson")
+                                .body(numbers, Integer.class)));
         for (Flux<String> again : List.<Flux<String>>of(
-                Flux.never(), Flux.empty(), Flux.just("v"), Flux.error(new IOException("closed")))) {
+                Flux.just("v", "3"),
+                Flux.just("v2", "3"),
+                Flux.empty(),
+                Flux.just("v"),
+                Flux.error(new IOException("closed")))) {
             Flux<String> once = Flux.defer(() -> passes.get() == 1 ? whole : again);
             check(
                     "then " + again,

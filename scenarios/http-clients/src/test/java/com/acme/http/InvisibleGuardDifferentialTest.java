@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.http.HttpMethod.PUT;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.spring.ReknitHttp;
 import feign.Capability;
 import feign.Feign;
@@ -75,6 +76,7 @@ class InvisibleGuardDifferentialTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jdk", "http-components", "reactor"})
+    @SlowExcept(3)
     void programs_haveTheSameResults(String library) throws IOException {
         Map<String, Object> expected = run(library, "enabled=false");
 
@@ -190,9 +192,9 @@ class InvisibleGuardDifferentialTest {
         ExchangeFilterFunction wrapping = (request, next) -> next.exchange(ClientRequest.from(request)
                 .body((message, inserting) -> request.body().insert(message, inserting))
                 .build());
-        results.put("stream", put(web().filter(wrapping), server.url("/502/once"), once()));
+        results.put("stream", put(web().filter(wrapping), server.url("/502/once"), once(Flux.never())));
         results.put("streams sent", server.requests("/502/once").size());
-        BodyInserter<?, ReactiveHttpOutputMessage> ofFilter = once();
+        BodyInserter<?, ReactiveHttpOutputMessage> ofFilter = once(Flux.empty());
         results.put(
                 "stream of a filter",
                 put(
@@ -215,11 +217,11 @@ class InvisibleGuardDifferentialTest {
                 .hasMessageContaining(guarded ? "InputStreamResource" : "502");
     }
 
-    /** Returns a body whose second reading never ends. */
-    private static BodyInserter<?, ReactiveHttpOutputMessage> once() {
+    /** Returns a body that can be read only once. */
+    private static BodyInserter<?, ReactiveHttpOutputMessage> once(Flux<String> afterwards) {
         AtomicInteger readings = new AtomicInteger();
         return BodyInserters.fromPublisher(
-                Flux.defer(() -> readings.incrementAndGet() == 1 ? Flux.just("v1") : Flux.never()), String.class);
+                Flux.defer(() -> readings.incrementAndGet() == 1 ? Flux.just("v1") : afterwards), String.class);
     }
 
     private void balance() throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.http.HttpMethod.DELETE;
 import static org.springframework.http.HttpMethod.PUT;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.spring.ReknitHttp;
@@ -48,6 +49,7 @@ class TimedOutWritesTest {
         "lenient, http-components, 0, 300ms",
         "strict, reactor, 1h, 300ms"
     })
+    @SlowExcept({1, 2})
     void putOrDeleteTimesOut_isRetriedOnlyIfDeclared(String mode, String library, String ofGuard, String ofClient) {
         try (ConfigurableApplicationContext context = Application.start(
                 Application.class,

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
@@ -71,9 +70,8 @@ public final class ClientInternals {
             .collect(Collectors.toMap(
                     each -> each.get(0), each -> new CopyOnWriteArraySet<>(each.subList(1, each.size()))));
 
-    /** From Java 26, the JVM warns of a change to a final field, or forbids it. Tests clear this flag. */
-    @SuppressWarnings("FieldCanBeFinal")
-    private static boolean writesFinalFields = Runtime.version().feature() < 26;
+    /** Whether to change a final field where there is another way. Java 26 warns of that. Tests clear this flag. */
+    static boolean writesFinalFields = Runtime.version().feature() < 26;
 
     private ClientInternals() {}
 
@@ -179,15 +177,17 @@ public final class ClientInternals {
     /** Sets a field, and returns whether it exists and is writable. */
     static boolean write(Object owner, String name, Object value) {
         Field field = find(owner, name);
-        if (field == null || !isWritable(field)) {
+        if (field == null || !field.trySetAccessible()) {
             return false;
         }
-        ReflectionUtils.setField(field, owner, value);
-        return true;
-    }
-
-    private static boolean isWritable(Field field) {
-        return (writesFinalFields || !Modifier.isFinal(field.getModifiers())) && field.trySetAccessible();
+        try {
+            field.set(owner, value);
+            return true;
+        } catch (IllegalAccessException isFinal) {
+            String type = owner.getClass().getName();
+            Environment.current().publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(type, name));
+            return false;
+        }
     }
 
     private static @Nullable Field find(Object owner, String name) {

@@ -127,7 +127,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         Pass before = latest;
         Pass pass = new Pass(before);
         latest = pass;
-        if (before != null && (body.isSpent() || before.stream.isUnfinished())) {
+        if (before != null && body.isSpent()) {
             // The body's source had not delivered when the last attempt ended, and may not do so twice.
             pass.withhold(before, READ_ONCE);
         } else {
@@ -154,10 +154,12 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
         private final AtomicInteger sent = new AtomicInteger();
         private final ClientRequest copy;
-        private final FilterStream stream;
 
-        /** The pass whose outcome the caller gets if a filter's stream cannot be read again; null without a stream. */
+        /** The last earlier pass that has read a filter's body. The caller gets its outcome if this one is aborted. */
         private final @Nullable Pass streamed;
+
+        /** The last body that a filter has supplied in this pass; null for none. */
+        private volatile @Nullable FilterBody supplied;
 
         /** The pass before this one, until it is discarded. */
         private volatile @Nullable Pass previous;
@@ -170,8 +172,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
 
         private Pass(@Nullable Pass previous) {
             this.previous = previous;
-            streamed = previous == null || previous.stream.started ? previous : previous.streamed;
-            stream = new FilterStream(call, streamed == null ? null : streamed.stream);
+            streamed = previous == null || previous.progress() != null ? previous : previous.streamed;
             ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
             if (!request.body().equals(BodyInserters.empty())) {
                 PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
@@ -201,7 +202,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         /** Sends a request that has passed all filters, unless it is a retry that may be for another tenant. */
         Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction connector) {
             boolean replacesBody = !filtered.body().equals(copy.body());
-            ExchangeFunction client = replacesBody ? each -> connector.exchange(stream.watch(each, body)) : connector;
+            boolean comparesBody = replacesBody && !call.guard.renewedHeaders().contains(":body");
+            ExchangeFunction client = comparesBody ? each -> connector.exchange(withComparedBody(each)) : connector;
             if (sent.getAndIncrement() > 0) {
                 return client.exchange(filtered);
             }
@@ -220,6 +222,22 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             }
             discardPrevious();
             return client.exchange(retry);
+        }
+
+        private ClientRequest withComparedBody(ClientRequest filtered) {
+            FilterBody.Progress earlier = streamed == null ? null : streamed.progress();
+            Runnable warning = () -> environment.publish(SpringCode.SPRING_RETRY_BODY_UNVERIFIED.with(call.server));
+            return ClientRequest.from(filtered)
+                    .body((message, inserting) -> {
+                        FilterBody compared = new FilterBody(message, body, earlier, warning);
+                        supplied = compared;
+                        return filtered.body().insert(compared, inserting);
+                    })
+                    .build();
+        }
+
+        private FilterBody.@Nullable Progress progress() {
+            return supplied == null ? null : supplied.progress;
         }
 
         private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
@@ -255,7 +273,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             } else if (executed != null && HttpCall.failsPrecondition(attempt, seen)) {
                 discardPrevious();
                 withhold(executed, HttpCall.OWN_CONFLICT);
-            } else if (streamed != null && stream.failed) {
+            } else if (streamed != null && supplied != null && supplied.isAborted) {
+                environment.publish(SpringCode.SPRING_RETRY_DIFFERS.with(call.server, ":body"));
                 withhold(streamed, READ_ONCE);
             } else {
                 discardPrevious();

@@ -40,9 +40,11 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
             "org.springframework.cloud.client.loadbalancer.reactive.DeferringLoadBalancerExchangeFilterFunction",
             "org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchangeFilterFunction");
 
-    /** Shows whether this JVM and this version of Spring allow the installation. */
-    private static final WebClient PROBE =
-            WebClient.builder().exchangeFunction(request -> Mono.empty()).build();
+    /** Shows whether this version of Spring allows the installation. A default connector would start threads. */
+    private static final WebClient PROBE = WebClient.builder()
+            .clientConnector((method, url, callback) -> Mono.empty())
+            .exchangeFunction(request -> Mono.empty())
+            .build();
 
     /** Guards a builder that is otherwise complete. */
     public static WebClient.Builder guard(WebClient.Builder builder) {
@@ -54,7 +56,7 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
             builder.clientConnector(new ReleasingConnector(netty));
         }
         ClientReport.built("WebClient", () -> clientNanos);
-        return ClientInternals.write(PROBE, "filterFunctions", LAST) && install(PROBE.get(), 0)
+        return ClientInternals.writesFinalFields && install(PROBE.get(), 0)
                 ? builder.defaultRequest(request -> install(request, clientNanos))
                 : builder.filters(filters -> surround(filters, clientNanos));
     }

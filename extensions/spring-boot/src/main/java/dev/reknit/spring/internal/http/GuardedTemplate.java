@@ -51,12 +51,11 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
     }
 
     /** Fills the template's cache of its intercepting factory, and returns the interceptors of that factory. */
-    private static List<?> installView(RestTemplate template, ClientHttpRequestFactory guarded) {
-        GuardedRequestFactory guard = GuardedRequestFactory.of(guarded);
+    private static List<?> installView(RestTemplate template, GuardedRequestFactory guarded) {
         List<ClientHttpRequestInterceptor> view = new AbstractList<>() {
             @Override
             public ClientHttpRequestInterceptor get(int index) {
-                return index == 0 ? guard : template.getInterceptors().get(index - 1);
+                return index == 0 ? guarded : template.getInterceptors().get(index - 1);
             }
 
             @Override
@@ -91,14 +90,15 @@ public final class GuardedTemplate implements ClientHttpRequestInitializer {
     @Override
     public void initialize(ClientHttpRequest request) {
         GuardedRequest.link(request);
-        if (!(factory(template) instanceof GuardedRequestFactory)
+        if (!(factory(template) instanceof GuardedRequestFactory guarded)
                 || OF_TESTS.contains(template.getUriTemplateHandler().getClass().getName())) {
             request.getAttributes().put(HttpCall.ATTEMPT, false);
             return;
         }
         if (ClientInternals.read(request, "interceptors") == template.getInterceptors()) {
-            // Setting the guarded factory once more has emptied the cache.
-            ClientInternals.write(request, "interceptors", installView(template, factory(template)));
+            // Setting the guarded factory once more has emptied the cache. This request already has the template's own
+            // list, in a final field. Java 26 warns of the write, but a change of that list would reach other requests.
+            ClientInternals.write(request, "interceptors", installView(template, guarded));
         } else if (hasIntercepted || ClientInternals.read(request, "requestFactory") instanceof GuardedRequestFactory) {
             GuardedRequestFactory.precede(request); // A RestClient inherits the initializers of its template.
         }

@@ -19,7 +19,6 @@ import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.runtime.time.Nanos;
-import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.spring.ReknitHttp;
 import dev.reknit.spring.internal.settings.HttpSettings;
 import java.lang.annotation.Annotation;
@@ -130,16 +129,10 @@ record ServerGuard(
         }
         long streamNanos = callNanos > 0 ? callNanos : TimeUnit.MILLISECONDS.toNanos(callDefault);
         PolicySettings<?>[] policies = policies(variant, resilient, declared, configuration);
-        // Creating a guard validates all its policies, which gives even the disabled ones meters in that environment.
-        Environment validating = HttpSettings.hasAllMeters(inForce)
-                ? Environment.current()
-                : new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
-        Guard guard;
-        try (Environment.Binding unused = validating.bind()) {
-            guard = Guard.of(ReknitHttp.class, name, policies);
-        }
         return new ServerGuard(
-                guard,
+                HttpSettings.hasAllMeters(inForce)
+                        ? Guard.of(ReknitHttp.class, name, policies)
+                        : Guard.unvalidated(ReknitHttp.class, name, policies),
                 timeoutNanos,
                 timeoutNanos == 0 ? 0 : Math.max(timeoutNanos, streamNanos),
                 variant.payload != Payload.SMALL,
