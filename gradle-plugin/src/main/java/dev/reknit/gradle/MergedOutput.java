@@ -43,6 +43,10 @@ final class MergedOutput {
         files.put(name, providers.toByteArray());
     }
 
+    void addGenerated(Map<String, byte[]> generated) {
+        files.putAll(generated);
+    }
+
     SortedMap<String, byte[]> classes() {
         SortedMap<String, byte[]> classes = new TreeMap<>(files);
         classes.keySet().removeIf(each -> !each.endsWith(".class"));

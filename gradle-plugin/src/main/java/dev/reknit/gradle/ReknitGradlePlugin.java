@@ -33,6 +33,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
         defaultTo(project, settings.getFailOnError(), "reknit.failOnError", true);
         defaultTo(project, settings.getFailOnWarning(), "reknit.failOnWarning", false);
         defaultTo(project, settings.getSkip(), "reknit.skip", false);
+        defaultTo(project, settings.getNativeImage(), "reknit.nativeImage", false);
         TaskProvider<ReportTask> report = project.getTasks().register("reknitReport", ReportTask.class, task -> {
             task.setGroup("help");
             task.setDescription("Prints the policies of all guarded methods and fields.");

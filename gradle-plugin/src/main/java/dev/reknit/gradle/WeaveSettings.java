@@ -55,4 +55,8 @@ public interface WeaveSettings {
     /** Whether classes are copied without weaving. Default: false. */
     @Input
     Property<Boolean> getSkip();
+
+    /** Whether the metadata for a GraalVM native image is written beside the classes. Experimental. Default: false. */
+    @Input
+    Property<Boolean> getNativeImage();
 }

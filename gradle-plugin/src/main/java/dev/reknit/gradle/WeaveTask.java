@@ -1,5 +1,6 @@
 package dev.reknit.gradle;
 
+import dev.reknit.weaver.project.ImageMetadata;
 import dev.reknit.weaver.project.ProjectInputs;
 import dev.reknit.weaver.project.ProjectWeaver;
 import dev.reknit.weaver.project.WeaveFailedException;
@@ -88,7 +89,7 @@ public abstract class WeaveTask extends DefaultTask {
     @InputFiles
     @PathSensitive(PathSensitivity.RELATIVE)
     public FileCollection getWeaverResources() {
-        return getResourcesDirectory().files("reknit.rules", "reknit.properties", "META-INF/services");
+        return getResourcesDirectory().files("reknit.rules", "reknit.properties", "reknit.classes", "META-INF/services");
     }
 
     /** Returns the rule files in order. Order affects the result, but not the fingerprint of a file collection. */
@@ -121,6 +122,10 @@ public abstract class WeaveTask extends DefaultTask {
         WovenProject woven = ProjectWeaver.weave(classes, inputs);
         write(woven.report());
         woven.check(inputs.options(), new GradleTool(getLogger()));
+        if (getSettings().get().getNativeImage().get()) {
+            classes.putAll(woven.rewritten());
+            output.addGenerated(ImageMetadata.generate(classes, inputs));
+        }
         output.write(destination, woven.rewritten());
         getLogger().lifecycle(woven.summary(classes.size(), classes.keySet()));
     }

@@ -103,6 +103,10 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     @SuppressWarnings("NullAway.Init") // set by Maven
     private File reportDirectory;
 
+    /** Whether the metadata for a GraalVM native image is written beside the woven classes. Experimental. */
+    @Parameter(property = "reknit.nativeImage", defaultValue = "false")
+    private boolean nativeImage;
+
     /** The compiler plugin's {@code useIncrementalCompilation} setting. If false, only changed sources are compiled. */
     @Parameter(defaultValue = "${maven.compiler.useIncrementalCompilation}", readonly = true)
     private @Nullable String incrementalCompilation;
@@ -169,6 +173,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         DirectoryPass.Result result;
         try {
             result = pass.run(new MavenTool(getLog(), plugin.getVersion(), line -> executions.shouldLog(id, line)));
+pass.updateImageMetadata(executions.wantsImageMetadata(nativeImage));
         } catch (WeaveFailedException failure) {
             throw new MojoFailureException(failure.getMessage(), failure);
         }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
@@ -40,7 +42,7 @@ final class GuardedClient implements InvocationHandler {
         boolean anyPolicy = false;
         for (Method each : type.getMethods()) {
             if (!Modifier.isStatic(each.getModifiers())) {
-                Method implementation = client.getClass().getMethod(each.getName(), each.getParameterTypes());
+                Method implementation = implementation(client, each);
                 anyPolicy |= Declared.of(each, type).hasPolicies();
                 targets.put(each, target(type, each, implementation));
             }
@@ -55,7 +57,10 @@ final class GuardedClient implements InvocationHandler {
         if (!type.isInterface()) {
             throw new IllegalArgumentException(type.getName() + " is not an interface; wrap its calls in Guard.call");
         }
-        if (Proxy.isProxyClass(client.getClass()) && Proxy.getInvocationHandler(client) instanceof GuardedClient) {
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+NativeImage.require(type);
+}
+if (Proxy.isProxyClass(client.getClass()) && Proxy.getInvocationHandler(client) instanceof GuardedClient) {
             return client;
         }
         try {
@@ -67,11 +72,12 @@ final class GuardedClient implements InvocationHandler {
         }
     }
 
-    private Target target(Class<?> type, Method method, Method implementation) throws IllegalAccessException {
+    private Target target(Class<?> type, Method method, @Nullable Method implementation) throws IllegalAccessException {
         Class<?> owner = method.getDeclaringClass();
         boolean generated = Proxy.isProxyClass(client.getClass());
-        boolean runsDefault = method.isDefault() && (generated || implementation.isDefault()) && isOpen(owner);
-        boolean woven = Declared.of(runsDefault ? method : implementation).isWoven();
+        boolean runsDefault = method.isDefault() && (generated || (implementation != null && implementation.isDefault())) && isOpen(owner);
+        Method running = runsDefault ? method : implementation;
+boolean woven = running != null && Declared.of(running).isWoven();
         MethodGuard guard = null;
         if (!woven && Declared.of(method, type).hasPolicies()) {
             guard = MethodGuard.of(
@@ -89,7 +95,16 @@ final class GuardedClient implements InvocationHandler {
                 runsDefault ? lookup(owner).unreflectSpecial(method, owner).asFixedArity() : null);
     }
 
-    private static boolean isOpen(Class<?> type) {
+    /** Returns null if a native image hides the method, as it does in a lambda, a proxy or the class of a library. */
+private static @Nullable Method implementation(Object client, Method method) {
+try {
+return client.getClass().getMethod(method.getName(), method.getParameterTypes());
+} catch (NoSuchMethodException unregistered) {
+return null;
+}
+}
+
+private static boolean isOpen(Class<?> type) {
         OpenPackages.share(type);
         return type.getModule().isOpen(type.getPackageName(), GuardedClient.class.getModule());
     }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Atomic;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
@@ -111,7 +113,11 @@ public final class GuardedMethod implements Guarded {
         if (found == null) {
             found = findRelocated(owner.getDeclaredMethods(), name, descriptor);
         }
-        if (found == null) {
+        // A container registers the methods of its unwoven beans itself.
+if (SourceProbe.IN_NATIVE_IMAGE && (found == null || Declared.of(found).isWoven())) {
+NativeImage.require(owner);
+}
+if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
         return new GuardedMethod(lookup, found, DeferredResults.of(found), /* blocking= */ false);

@@ -106,8 +106,8 @@ public final class ValueCopier {
     private static boolean hasEquals(Object object) {
         try {
             return object.getClass().getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException impossible) {
-            throw new AssertionError(impossible);
+        } catch (NoSuchMethodException unregistered) {
+return true; // A native image hides an overriding method that has no metadata.
         }
     }
 }

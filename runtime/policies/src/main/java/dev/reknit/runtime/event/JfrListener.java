@@ -1,5 +1,6 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import jdk.jfr.FlightRecorder;
 
 /**
@@ -10,8 +11,8 @@ import jdk.jfr.FlightRecorder;
  * @hidden Internal; not part of the API.
  */
 public final class JfrListener implements OccurrenceListener {
-    /** Whether this JVM lacks a flight recorder. This is detected on the first event. */
-    private volatile boolean missing;
+    /** Whether there is no flight recorder that can define event types. A JVM shows that on the first event. */
+    private volatile boolean missing = SourceProbe.IN_NATIVE_IMAGE;
 
     /** Creates a listener. */
     public JfrListener() {}

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.jmx;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Observer;
 
@@ -15,7 +16,7 @@ public final class JmxObserver implements Observer {
 
     @Override
     public void observe(Environment system) {
-        if (!"false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
+        if (!SourceProbe.IN_NATIVE_IMAGE && !"false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
             try {
                 // This class references no JMX type, so that it can be loaded on a JVM without JMX.
                 Beans.onThePlatform(system);

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedField;
@@ -84,7 +86,10 @@ public final class RedundantField {
                 // Fall back to a JDK proxy, which behaves the same but is slower.
             }
         }
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+NativeImage.require(lookup.lookupClass());
+}
+return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
     }
 
     /** Creates a virtual field named "replicas" that represents the replicas of a class. */

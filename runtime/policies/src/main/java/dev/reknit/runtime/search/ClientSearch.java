@@ -1,5 +1,7 @@
 package dev.reknit.runtime.search;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.client.Getter;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -49,7 +51,10 @@ final class ClientSearch {
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Object> toVisit = new ArrayList<>();
 
-    private ClientSearch() {}
+    /** Whether a native image has hidden the fields of an object, which may lead to any client. */
+private boolean isIncomplete;
+
+private ClientSearch() {}
 
     /** Starts a search at the receiver, the arguments, and the static fields that the code reads. */
     static ClientSearch from(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments)
@@ -75,9 +80,9 @@ final class ClientSearch {
                 return false;
             } else {
                 found = true;
-            }
-        }
-        return found;
+}
+}
+return found && !isIncomplete;
     }
 
     /**
@@ -93,7 +98,10 @@ final class ClientSearch {
             if (found && depth > 1) {
                 break;
             }
-            List<Object> level = List.copyOf(toVisit);
+            if (isIncomplete) {
+return false;
+}
+List<Object> level = List.copyOf(toVisit);
             toVisit.clear();
             for (Object each : level) {
                 Object redirectSetting = redirects.read(each);
@@ -129,7 +137,8 @@ final class ClientSearch {
                 // A lambda uses the static fields of its class without capturing them.
                 addFields(object.getClass().getNestHost(), null);
             }
-            addFields(object.getClass(), object);
+            isIncomplete |= SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(object.getClass());
+addFields(object.getClass(), object);
         }
     }
 

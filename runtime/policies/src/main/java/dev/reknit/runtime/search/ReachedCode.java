@@ -1,5 +1,6 @@
 package dev.reknit.runtime.search;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.ClassCode;
@@ -90,10 +91,11 @@ record ReachedCode(
         try {
             Class<?> enclosing =
                     Class.forName(lambda.getName().split("\\$\\$Lambda", 2)[0], false, lambda.getClassLoader());
-            String factory = factoryDescriptor(lambda);
+            // An image does not show the captured types, so all lambdas of the interface are candidates.
+String factory = SourceProbe.IN_NATIVE_IMAGE ? ")" + lambda.getInterfaces()[0].descriptorString() : factoryDescriptor(lambda);
             return ClassCode.of(enclosing).values().stream()
                     .flatMap(List::stream)
-                    .filter(use -> use.factory().equals(factory))
+                    .filter(use -> use.factory().endsWith(factory))
                     .map(candidate -> CodeWalk.ofLambda(enclosing, candidate, declarations))
                     .reduce(ReachedCode::either)
                     .orElse(UNKNOWN);

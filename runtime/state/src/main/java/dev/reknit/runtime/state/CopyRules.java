@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
@@ -106,6 +108,9 @@ public final class CopyRules {
     }
 
     private static boolean hasValuesOnly(Class<?> type, Set<Class<?>> visited) {
+if (SourceProbe.IN_NATIVE_IMAGE && ImageTypes.refusal(type) != null) {
+return false;
+}
         try {
             for (Class<?> each = type; each != Object.class && each != Record.class; each = each.getSuperclass()) {
                 if (TypeRules.isJdk(each)) {
@@ -141,7 +146,7 @@ public final class CopyRules {
     }
 
     private static boolean isRecordOfValues(Class<?> type, Set<Class<?>> seen) {
-        return type.isRecord()
+        return type.isRecord() && !(SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(type))
                 && (!seen.add(type) // A type that recurs is decided by its first occurrence.
                         || Arrays.stream(type.getRecordComponents())
                                 .map(RecordComponent::getType)

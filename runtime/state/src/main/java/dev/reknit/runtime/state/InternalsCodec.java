@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,6 +57,9 @@ final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
         private final Deque<Object> pending = new ArrayDeque<>();
 
         void add(@Nullable Object object) {
+if (SourceProbe.IN_NATIVE_IMAGE && object != null) {
+ImageTypes.checkPart(object);
+}
             if (object != null
                     && !(object instanceof Marked)
                     && !PartLayout.of(object).codecs().isEmpty()

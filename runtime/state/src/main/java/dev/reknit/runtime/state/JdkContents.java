@@ -50,8 +50,8 @@ final class JdkContents {
     static boolean overrides(Class<?> type, String method) {
         try {
             return type.getMethod(method).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException impossible) {
-            throw new AssertionError(impossible);
+        } catch (NoSuchMethodException unregistered) {
+return true; // A native image hides an overriding method that has no metadata.
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -134,7 +135,7 @@ final class KeptParts {
      */
     static boolean mayBeIn(Object holder) {
         return holder instanceof Class
-                || holder instanceof Proxy
+                || holder instanceof Proxy || isUnreadable(holder.getClass())
                 || !REFERENCES.get(holder.getClass()).ofInstances().isEmpty();
     }
 
@@ -143,7 +144,10 @@ final class KeptParts {
      * their methods have barriers.
      */
     static List<Object> in(Object holder, List<StateParts> states) {
-        KeptParts search = new KeptParts(states);
+        if (isUnreadable(holder instanceof Class<?> type ? type : holder.getClass())) {
+return List.of(ImageTypes.ANY_PART);
+}
+KeptParts search = new KeptParts(states);
         if (holder instanceof Class<?> type) {
             search.queueFields(REFERENCES.get(type).ofClass(), null);
         } else {
@@ -168,14 +172,20 @@ final class KeptParts {
         if (isPart) {
             parts.add(storage);
         }
-        if (references.kind() == Kind.UNWOVEN) {
+        if (isUnreadable(object.getClass())) {
+parts.add(ImageTypes.ANY_PART);
+} else if (references.kind() == Kind.UNWOVEN) {
             queueFields(references.ofInstances(), object);
         } else if (budget > 0 && (references.kind() == Kind.OF_JDK || shouldEnter(object, isPart))) {
             queueContents(storage);
         }
     }
 
-    /** The search enters neither a durable object, nor an object that belongs to another state. */
+    private static boolean isUnreadable(Class<?> type) {
+return SourceProbe.IN_NATIVE_IMAGE && ImageTypes.isUnreadable(type);
+}
+
+/** The search enters neither a durable object, nor an object that belongs to another state. */
     private static boolean shouldEnter(Object woven, boolean isPart) {
         return !InstanceLock.isDurable(woven) && (isPart || Keeper.of(woven) == null);
     }

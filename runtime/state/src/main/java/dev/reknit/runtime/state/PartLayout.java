@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
@@ -57,7 +58,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         WRAPPER,
         /** NIO buffers, which write to their arrays. */
         BUFFER,
-        /** Streams and iterators, whose elements cannot be read in advance. */
+        /** Streams and iterators, whose elements cannot be read in advance, and {@link ImageTypes}. */
         CURSOR,
         /** Classes outside the JDK whose objects have a {@linkplain Marked mark}. */
         WOVEN,
@@ -104,7 +105,10 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
             }
             return tracked ? ofTracked(type) : ofJdk(type);
         }
-        // A class outside the JDK has a rule only if it is not state or cannot be copied, such as a logger or a thread.
+        if (SourceProbe.IN_NATIVE_IMAGE && ImageTypes.isUnreadable(type)) {
+return new PartLayout(Role.CURSOR, List.of());
+}
+// A class outside the JDK has a rule only if it is not state or cannot be copied, such as a logger or a thread.
         return TypeRules.find(type) == null ? ofApplication(type) : IGNORED;
     }
 

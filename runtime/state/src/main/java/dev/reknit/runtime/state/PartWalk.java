@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.PartLayout.Role;
 import dev.reknit.runtime.state.StateParts.Membership;
 import java.nio.Buffer;
@@ -119,7 +120,10 @@ final class PartWalk implements Codec.References {
      * elements code may write to at the depth {@code ALL}.
      */
     private void visit(Object object, boolean isPart, boolean isStart) {
-        PartLayout layout = PartLayout.of(object);
+        if (SourceProbe.IN_NATIVE_IMAGE && isPart) {
+ImageTypes.checkPart(object);
+}
+PartLayout layout = PartLayout.of(object);
         switch (layout.role()) {
             case IGNORED -> {}
             case CURSOR -> foundHiddenSource |= depth == Depth.ALL;

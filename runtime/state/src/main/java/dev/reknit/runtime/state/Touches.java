@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.state.PartLayout.Role;
 import dev.reknit.runtime.state.PartWalk.Depth;
@@ -278,7 +279,7 @@ final class Touches {
             UndoLog.resume(paused);
         }
         for (Object each : parts) {
-            touch(each, Depth.OBJECT);
+            touch(each, SourceProbe.IN_NATIVE_IMAGE && each == ImageTypes.ANY_PART ? Depth.ALL : Depth.OBJECT);
         }
         if (parts.size() >= EXPENSIVE) {
             lockedStates.get(0).reportExpensive(callerFrame(), parts.size());

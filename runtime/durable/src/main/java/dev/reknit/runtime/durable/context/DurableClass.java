@@ -1,5 +1,7 @@
 package dev.reknit.runtime.durable.context;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
 import dev.reknit.OnDivergence;
@@ -87,7 +89,10 @@ public record DurableClass(
     public static DurableClass of(
             MethodHandles.Lookup lookup, String classes, UnaryOperator<JournaledMethods> withBuiltIn) {
         Class<?> type = lookup.lookupClass();
-        Checkpointed annotation = type.getAnnotation(Checkpointed.class);
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+NativeImage.require(type);
+}
+Checkpointed annotation = type.getAnnotation(Checkpointed.class);
         if (annotation == null) {
             throw new IllegalStateException(type.getName() + " is not annotated with @Checkpointed");
         }

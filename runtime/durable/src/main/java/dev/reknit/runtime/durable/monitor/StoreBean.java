@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.monitor;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.durable.BackupSchedule;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.StoreMXBean;
@@ -42,7 +43,7 @@ public final class StoreBean implements StoreMXBean {
      * {@code false}.
      */
     static void register(DurableStore store) {
-        if (store.isClosed() || "false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
+        if (store.isClosed() || SourceProbe.IN_NATIVE_IMAGE || "false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
             return;
         }
         try {

@@ -41,8 +41,8 @@ final class ResultKinds {
         protected Boolean computeValue(Class<?> type) {
             try {
                 return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-            } catch (NoSuchMethodException impossible) {
-                throw new AssertionError(impossible);
+            } catch (NoSuchMethodException unregistered) {
+return true; // A native image hides an overriding method that has no metadata.
             }
         }
     };

@@ -31,8 +31,8 @@ final class MutableKeys {
         protected Boolean computeValue(Class<?> type) {
             try {
                 return type.getMethod("hashCode").getDeclaringClass() != Object.class;
-            } catch (NoSuchMethodException impossible) {
-                throw new AssertionError(impossible);
+            } catch (NoSuchMethodException unregistered) {
+return true; // A native image hides an overriding method that has no metadata.
             }
         }
     };

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -49,7 +51,11 @@ public final class Serializers {
         if (type == UnknownObject.class) {
             return UnknownSerializer.ANY;
         }
-        if (type.isArray()) {
+        String refusal = SourceProbe.IN_NATIVE_IMAGE ? refusalInImage(type) : null;
+if (refusal != null) {
+return new RefusedSerializer(type, refusal);
+}
+if (type.isArray()) {
             return ArraySerializer.of(type);
         }
         if (Enum.class.isAssignableFrom(type)) {
@@ -75,7 +81,20 @@ public final class Serializers {
         return isLibrary ? LibraryTypes.serializer(type) : new RefusedSerializer(type, reason(type));
     }
 
-    /**
+    /** Returns why a native image could not save or recover the objects of a class; null if it has their metadata. */
+private static @Nullable String refusalInImage(Class<?> type) {
+Class<?> element = type;
+while (element.isArray()) {
+element = element.getComponentType();
+}
+if (type.isArray() || type.isEnum()) {
+return element.isPrimitive() ? null : NativeImage.refusalByName(element);
+}
+boolean isInspected = !Enum.class.isAssignableFrom(type) && CapturableTypes.isData(type) && Codecs.of(type) == null;
+return isInspected ? NativeImage.refusal(GeneratedClasses.bean(type)) : null;
+}
+
+/**
      * Returns whether a field of a JDK type can hold an object that can be saved: the type or a subtype has a serializer,
      * or the application can implement it.
      */

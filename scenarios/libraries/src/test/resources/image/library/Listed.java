@@ -1,0 +1,13 @@
+package org.listed;
+
+import java.util.function.IntSupplier;
+
+/** Has metadata only because the resource reknit.classes names it. */
+public final class Listed implements IntSupplier {
+    private int count;
+
+    @Override
+    public int getAsInt() {
+        return ++count;
+    }
+}
