@@ -27,6 +27,9 @@ public class Stores {
                 }
             }
             case "values" -> commitAndRollBack(new Values()::change);
+            case "views" -> commitAndRollBack(new Views()::change);
+            case "sorted" -> commitAndRollBack(new Sorted()::change);
+            case "holders" -> commitAndRollBack(new Holders()::change);
             case "library" -> commitAndRollBack(new Library()::change);
             case "guava" -> commitAndRollBack(new Guava()::change);
             case "commands" -> new Commands().add(new Line("tea", 2, Set.of("hot")));
@@ -101,13 +104,10 @@ class Node {
 
 @Checkpointed(recoverFinals = true)
 class Values {
-    private static final Comparator<String> BY_LENGTH = Comparator.comparing(String::length);
-
     private final Map<Line, BigDecimal> prices = new LinkedHashMap<>();
     private final Map<DayOfWeek, LocalDate> days = new EnumMap<>(DayOfWeek.class);
     private final Map<Month, String> unused = new EnumMap<>(Month.class);
     private final Set<List<Integer>> lists = new HashSet<>();
-    private final Set<String> sorted = new TreeSet<>(BY_LENGTH);
     private final List<UUID> ids = Collections.synchronizedList(new ArrayList<>());
     private final Random random = new Random(1);
     private Node node = new Node();
@@ -121,9 +121,59 @@ class Values {
         prices.merge(new Line("tea", 1, Set.of("hot")), BigDecimal.TEN, BigDecimal::add);
         days.put(DayOfWeek.of(top.depth), LocalDate.EPOCH);
         lists.add(new ArrayList<>(List.of(top.depth)));
-        sorted.add("x".repeat(top.depth));
         ids.add(new UUID(0, random.nextInt(100)));
-        return Stores.result(fails, top.depth, prices, days, unused, lists, sorted, ids);
+        return Stores.result(fails, top.depth, prices, days, unused, lists, ids);
+    }
+}
+
+@Checkpointed
+class Views {
+    private Map<String, Object> map = new TreeMap<>();
+    private Set<Integer> keys = ConcurrentHashMap.newKeySet();
+    private List<Integer> fixed = Arrays.asList(0, 0);
+
+    @Journaled
+    String change(boolean fails) {
+        keys.add(keys.size());
+        fixed.set(0, keys.size());
+        map.putIfAbsent("list", Collections.unmodifiableList(List.of(1)));
+        map.putIfAbsent("set", Collections.unmodifiableSet(new HashSet<>(Set.of(Month.MAY))));
+        map.putIfAbsent("single", Collections.singletonList(LocalDate.EPOCH));
+        return Stores.result(fails, map, keys, fixed);
+    }
+}
+
+class Orders {
+    static final Comparator<String> BY_LENGTH = Comparator.comparing(String::length);
+}
+
+@Checkpointed
+class Sorted {
+    private Set<String> nullable = new TreeSet<>(Comparator.nullsFirst(Comparator.<String>reverseOrder()));
+    private List<Set<String>> sets = new ArrayList<>();
+
+    @Journaled
+    String change(boolean fails) {
+        sets.add(new TreeSet<>(Orders.BY_LENGTH));
+        sets.get(0).add("x".repeat(sets.size()));
+        nullable.add("n" + sets.size());
+        return Stores.result(fails, nullable, sets);
+    }
+}
+
+@Checkpointed
+class Holders {
+    private Queue<Integer> queue = new ArrayBlockingQueue<>(20, true);
+    private Properties properties = new Properties();
+    private java.sql.Timestamp time = new java.sql.Timestamp(0);
+    private StringBuilder text = new StringBuilder();
+
+    @Journaled
+    String change(boolean fails) {
+        queue.add(queue.size());
+        properties.setProperty("a", text.append('x').toString());
+        time.setNanos(time.getNanos() + 1);
+        return Stores.result(fails, queue, properties, time.getNanos());
     }
 }
 

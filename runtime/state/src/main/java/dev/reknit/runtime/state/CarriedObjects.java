@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -61,7 +62,7 @@ final class CarriedObjects {
             if (next instanceof Marked marked ? !(isNew.test(marked) && found.add(next)) : ++others > MAX_OTHERS) {
                 continue;
             }
-            if (next.getClass().getNestHost() == Collections.class && next instanceof Serializable) {
+            if (isUnwrapped(next)) {
                 WrappedObjects.of(next).forEach(each -> queueing.element(each, 0));
             }
             for (Codec<?, ?> each : PartLayout.of(next).codecs()) {
@@ -74,4 +75,11 @@ final class CarriedObjects {
         }
         return found;
     }
+
+/** In a native image, serialization fails on an element without metadata. The codecs show those elements anyway. */
+private static boolean isUnwrapped(Object object) {
+String name = object.getClass().getName();
+return object.getClass().getNestHost() == Collections.class && object instanceof Serializable
+&& !(SourceProbe.IN_NATIVE_IMAGE && (name.contains("$Singleton") || name.endsWith("$CopiesList")));
+}
 }

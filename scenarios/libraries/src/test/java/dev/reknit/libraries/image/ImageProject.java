@@ -42,7 +42,7 @@ final class ImageProject {
             "org.slf4j.Logger");
 
     final Path classes;
-    final ProjectInputs inputs;
+    
     private final List<Path> libraries = new ArrayList<>();
 
     /** What a process has printed. */
@@ -63,7 +63,7 @@ final class ImageProject {
                 reknit.locks.folder = locks
                 """);
         WeaveOptions options = new WeaveOptions(List.of(), List.of(), List.of(), true, true, false);
-        inputs = new ProjectInputs(folder, classes, libraries, List.of(), true, options);
+        ProjectInputs inputs = new ProjectInputs(folder, classes, libraries, List.of(), true, options);
         SortedMap<String, byte[]> files = FileTrees.classes(classes);
         files.putAll(ProjectWeaver.weave(files, inputs).rewritten());
         files.putAll(ImageMetadata.generate(files, inputs));

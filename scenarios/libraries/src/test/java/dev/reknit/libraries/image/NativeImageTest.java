@@ -106,7 +106,7 @@ class NativeImageTest extends MissingMetadataCases {
     @ValueSource(
             strings = {
                 "Visits", "store transfer", "store values", "halt values", "store library", "halt library",
-                "store guava", "halt guava", "halt commands", "store outbox"
+                "store guava", "halt guava", "halt views", "halt sorted", "halt holders", "halt commands", "store outbox"
             })
     void store_passesBetweenImageAndJvm(String arguments) throws Exception {
         String previous = "";

@@ -1,5 +1,7 @@
 package dev.reknit.libraries.image;
 
+import java.io.Serializable;
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -38,6 +40,7 @@ class ShippedMetadataTest {
     private static final List<JsonNode> ENTRIES = new ArrayList<>();
     private static final Set<String> REFLECTED = new TreeSet<>();
     private static final Set<String> PROXIED = new TreeSet<>();
+private static final Set<String> SERIALIZED = new TreeSet<>();
 
     @BeforeAll
     static void read() throws IOException {
@@ -49,9 +52,11 @@ class ShippedMetadataTest {
                 } else if (name.endsWith(".Parts")) {
                     Files.readAllLines(each.getValue()).stream().filter(line -> line.matches("\\w.*")).forEach(PARTS::add);
                 } else if (name.matches(".*/(reflect|proxy|serialization)-config.json")) {
-                    for (JsonNode entry : new ObjectMapper().readTree(each.getValue().toFile())) {
-                        ENTRIES.add(entry);
-                        (entry.has("interfaces") ? PROXIED : REFLECTED).add(nameOf(entry));
+                    JsonNode file = new ObjectMapper().readTree(each.getValue().toFile());
+Set<String> names = name.contains("/reflect-") ? REFLECTED : name.contains("/proxy-") ? PROXIED : SERIALIZED;
+for (JsonNode entry : file.isArray() ? file : file.path("types")) {
+ENTRIES.add(entry);
+names.add(nameOf(entry));
                     }
                 }
             }
@@ -116,6 +121,11 @@ if (!condition.matches("(dev.reknit|com.github.benmanes).*") && !exists(conditio
     }
 
     @Test
+void wrappersOfTheJdk_canBeUnwrappedBySerialization() {
+assertThat(Stream.of(Collections.class.getNestMembers()).filter(Serializable.class::isAssignableFrom).map(Class::getName)).isNotEmpty().isSubsetOf(SERIALIZED);
+}
+
+@Test
     void annotations_canBeReadAndConfigured() {
         assertThat(classesWith("(?s)package dev.reknit(.preset)?;.*\npublic @interface "))
                 .isSubsetOf(REFLECTED)

@@ -1,5 +1,6 @@
 package dev.reknit.spring.internal.http;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.Environment;
 import dev.reknit.spring.SpringCode;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public final class ClientInternals {
     private static final String APACHE = "org.apache.hc.client5.http.impl.";
 
     /** The fields that all supported versions of a class have. Each is removed when its absence has been logged. */
-    private static final Map<String, Set<String>> EXPECTED = Stream.of(
+    static final Map<String, Set<String>> EXPECTED = Stream.of(
                     "org.springframework.web.client.DefaultRestClientBuilder requestFactory interceptors",
                     "org.springframework.web.reactive.function.client.DefaultWebClientBuilder connector",
                     "org.springframework.web.reactive.function.client.DefaultWebClient filterFunctions",
@@ -202,7 +203,7 @@ public final class ClientInternals {
 
     /** Calls the public method that has a name and the number of parameters; returns null if there is none. */
     public static @Nullable Object invoke(@Nullable Object owner, String name, @Nullable Object... arguments) {
-        for (Method each : owner == null ? new Method[0] : owner.getClass().getMethods()) {
+        for (Method each : owner == null ? new Method[0] : visibleType(owner.getClass()).getMethods()) {
             if (each.getName().equals(name)
                     && each.getParameterCount() == arguments.length
                     && !each.isVarArgs()
@@ -212,4 +213,9 @@ public final class ClientInternals {
         }
         return null;
     }
+
+/** A native image has the method of a lambda only in its interface. */
+private static Class<?> visibleType(Class<?> type) {
+return SourceProbe.IN_NATIVE_IMAGE && type.isHidden() ? type.getInterfaces()[0] : type;
+}
 }
