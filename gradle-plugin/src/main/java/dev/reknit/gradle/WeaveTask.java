@@ -89,7 +89,8 @@ public abstract class WeaveTask extends DefaultTask {
     @InputFiles
     @PathSensitive(PathSensitivity.RELATIVE)
     public FileCollection getWeaverResources() {
-        return getResourcesDirectory().files("reknit.rules", "reknit.properties", "reknit.classes", "META-INF/services");
+        return getResourcesDirectory()
+                .files("reknit.rules", "reknit.properties", "reknit.classes", "META-INF/services");
     }
 
     /** Returns the rule files in order. Order affects the result, but not the fingerprint of a file collection. */

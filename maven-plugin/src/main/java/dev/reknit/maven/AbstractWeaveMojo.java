@@ -173,7 +173,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         DirectoryPass.Result result;
         try {
             result = pass.run(new MavenTool(getLog(), plugin.getVersion(), line -> executions.shouldLog(id, line)));
-pass.updateImageMetadata(executions.wantsImageMetadata(nativeImage));
+            pass.updateImageMetadata(executions.wantsImageMetadata(nativeImage));
         } catch (WeaveFailedException failure) {
             throw new MojoFailureException(failure.getMessage(), failure);
         }

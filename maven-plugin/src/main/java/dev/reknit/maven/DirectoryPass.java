@@ -1,10 +1,10 @@
 package dev.reknit.maven;
 
-import dev.reknit.weaver.project.ImageMetadata;
 import dev.reknit.maven.WeaveState.Outcome;
 import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.project.BuildTool;
 import dev.reknit.weaver.project.FileTrees;
+import dev.reknit.weaver.project.ImageMetadata;
 import dev.reknit.weaver.project.ProjectInputs;
 import dev.reknit.weaver.project.ProjectWeaver;
 import dev.reknit.weaver.project.WeaveFailedException;
@@ -62,20 +62,21 @@ record DirectoryPass(
     }
 
     /** Writes the metadata of a native image for the woven classes, or deletes that of an earlier build. */
-void updateImageMetadata(boolean isWanted) throws IOException, WeaveFailedException {
-Map<String, byte[]> files = isWanted ? ImageMetadata.generate(FileTrees.classes(directories.to()), inputs) : Map.of();
-for (String each : ImageMetadata.FILES) {
-Path target = directories.to().resolve(each);
-byte[] content = files.get(each);
-if (content == null) {
-Files.deleteIfExists(target);
-} else if (!FileTrees.hasContent(target, content)) {
-AtomicFile.write(target, content);
-}
-}
-}
+    void updateImageMetadata(boolean isWanted) throws IOException, WeaveFailedException {
+        Map<String, byte[]> files =
+                isWanted ? ImageMetadata.generate(FileTrees.classes(directories.to()), inputs) : Map.of();
+        for (String each : ImageMetadata.FILES) {
+            Path target = directories.to().resolve(each);
+            byte[] content = files.get(each);
+            if (content == null) {
+                Files.deleteIfExists(target);
+            } else if (!FileTrees.hasContent(target, content)) {
+                AtomicFile.write(target, content);
+            }
+        }
+    }
 
-/**
+    /**
      * Returns the state file for this pair of source and target directories. Its name stays the same when the project
      * is moved.
      */

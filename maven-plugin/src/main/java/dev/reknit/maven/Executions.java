@@ -20,7 +20,7 @@ final class Executions {
 
     private @Nullable WeaveOptions latest;
 
-private boolean isForImage;
+    private boolean isForImage;
 
     private Executions(Path classes) {
         this.classes = classes;
@@ -64,12 +64,12 @@ private boolean isForImage;
     }
 
     /** Returns whether the next execution or an earlier one asks for the metadata of a native image. */
-boolean wantsImageMetadata(boolean asks) {
-isForImage |= asks;
-return isForImage;
-}
+    boolean wantsImageMetadata(boolean asks) {
+        isForImage |= asks;
+        return isForImage;
+    }
 
-/** Returns whether an execution should log a warning, which is so unless another one has logged it. */
+    /** Returns whether an execution should log a warning, which is so unless another one has logged it. */
     boolean shouldLog(String executionId, String warning) {
         return warnings.computeIfAbsent(warning, any -> executionId).equals(executionId);
     }

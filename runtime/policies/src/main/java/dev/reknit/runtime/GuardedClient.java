@@ -1,10 +1,10 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -58,9 +58,9 @@ final class GuardedClient implements InvocationHandler {
             throw new IllegalArgumentException(type.getName() + " is not an interface; wrap its calls in Guard.call");
         }
         if (SourceProbe.IN_NATIVE_IMAGE) {
-NativeImage.require(type);
-}
-if (Proxy.isProxyClass(client.getClass()) && Proxy.getInvocationHandler(client) instanceof GuardedClient) {
+            NativeImage.require(type);
+        }
+        if (Proxy.isProxyClass(client.getClass()) && Proxy.getInvocationHandler(client) instanceof GuardedClient) {
             return client;
         }
         try {
@@ -75,9 +75,11 @@ if (Proxy.isProxyClass(client.getClass()) && Proxy.getInvocationHandler(client) 
     private Target target(Class<?> type, Method method, @Nullable Method implementation) throws IllegalAccessException {
         Class<?> owner = method.getDeclaringClass();
         boolean generated = Proxy.isProxyClass(client.getClass());
-        boolean runsDefault = method.isDefault() && (generated || (implementation != null && implementation.isDefault())) && isOpen(owner);
+        boolean runsDefault = method.isDefault()
+                && (generated || (implementation != null && implementation.isDefault()))
+                && isOpen(owner);
         Method running = runsDefault ? method : implementation;
-boolean woven = running != null && Declared.of(running).isWoven();
+        boolean woven = running != null && Declared.of(running).isWoven();
         MethodGuard guard = null;
         if (!woven && Declared.of(method, type).hasPolicies()) {
             guard = MethodGuard.of(
@@ -96,15 +98,15 @@ boolean woven = running != null && Declared.of(running).isWoven();
     }
 
     /** Returns null if a native image hides the method, as it does in a lambda, a proxy or the class of a library. */
-private static @Nullable Method implementation(Object client, Method method) {
-try {
-return client.getClass().getMethod(method.getName(), method.getParameterTypes());
-} catch (NoSuchMethodException unregistered) {
-return null;
-}
-}
+    private static @Nullable Method implementation(Object client, Method method) {
+        try {
+            return client.getClass().getMethod(method.getName(), method.getParameterTypes());
+        } catch (NoSuchMethodException unregistered) {
+            return null;
+        }
+    }
 
-private static boolean isOpen(Class<?> type) {
+    private static boolean isOpen(Class<?> type) {
         OpenPackages.share(type);
         return type.getModule().isOpen(type.getPackageName(), GuardedClient.class.getModule());
     }

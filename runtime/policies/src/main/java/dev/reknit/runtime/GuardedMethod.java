@@ -1,7 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Atomic;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
@@ -14,7 +12,9 @@ import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -114,10 +114,10 @@ public final class GuardedMethod implements Guarded {
             found = findRelocated(owner.getDeclaredMethods(), name, descriptor);
         }
         // A container registers the methods of its unwoven beans itself.
-if (SourceProbe.IN_NATIVE_IMAGE && (found == null || Declared.of(found).isWoven())) {
-NativeImage.require(owner);
-}
-if (found == null) {
+        if (SourceProbe.IN_NATIVE_IMAGE && (found == null || Declared.of(found).isWoven())) {
+            NativeImage.require(owner);
+        }
+        if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
         return new GuardedMethod(lookup, found, DeferredResults.of(found), /* blocking= */ false);

@@ -53,22 +53,34 @@ class RuntimeHintsTest {
     @Test
     void templateBuilder_canBeCustomized() throws Exception {
         String boot4 = "org.springframework.boot.restclient.RestTemplate";
-        String prefix = ClassUtils.isPresent(boot4 + "Builder", null) ? boot4 : "org.springframework.boot.web.client.RestTemplate";
+        String prefix = ClassUtils.isPresent(boot4 + "Builder", null)
+                ? boot4
+                : "org.springframework.boot.web.client.RestTemplate";
 
-        assertThat(proxies().forInterfaces(Class.forName(prefix + "Customizer"))).accepts(hints);
+        assertThat(proxies().forInterfaces(Class.forName(prefix + "Customizer")))
+                .accepts(hints);
         assertInvocable(Class.forName(prefix + "Builder"));
     }
 
     @Test
     void methodsCalledByName_areInvocable() {
-        assertInvocable(ReknitHttp.class, GuardedFeignClient.capability().getClass(), HttpClientBuilder.class,
-                HttpUriRequestBase.class, Resolver.class, Timeout.class);
+        assertInvocable(
+                ReknitHttp.class,
+                GuardedFeignClient.capability().getClass(),
+                HttpClientBuilder.class,
+                HttpUriRequestBase.class,
+                Resolver.class,
+                Timeout.class);
     }
 
     @Test
     void internalFields_areAccessible() throws Exception {
         assertAccessible(RestClient.builder(), "requestFactory");
-        assertAccessible(RestClient.builder().requestFactory(new SimpleClientHttpRequestFactory()).build(), "clientRequestFactory");
+        assertAccessible(
+                RestClient.builder()
+                        .requestFactory(new SimpleClientHttpRequestFactory())
+                        .build(),
+                "clientRequestFactory");
         assertAccessible(WebClient.builder(), "connector");
         assertAccessible(WebClient.create(), "filterFunctions");
         assertAccessible(WebClient.create().get(), "this$0");
@@ -80,7 +92,8 @@ class RuntimeHintsTest {
 
     @Test
     void absentLibraries_areSkipped() throws Exception {
-        try (FilteredClassLoader loader = new FilteredClassLoader("org.springframework.web.reactive", "org.apache.hc")) {
+        try (FilteredClassLoader loader =
+                new FilteredClassLoader("org.springframework.web.reactive", "org.apache.hc")) {
             RuntimeHints fewer = hintsFor(loader);
 
             assertThat(proxies().forInterfaces(RestClient.Builder.class)).accepts(fewer);
@@ -90,12 +103,16 @@ class RuntimeHintsTest {
 
     private void assertInvocable(Class<?>... types) {
         for (Class<?> each : types) {
-            assertThat(reflection().onType(each).withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS)).as(each.getName()).accepts(hints);
+            assertThat(reflection().onType(each).withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS))
+                    .as(each.getName())
+                    .accepts(hints);
         }
     }
 
     @SuppressWarnings({"deprecation", "removal"}) // Spring 6 lacks the successor of onField.
     private void assertAccessible(Object owner, String name) {
-        assertThat(reflection().onField(Objects.requireNonNull(ReflectionUtils.findField(owner.getClass(), name)))).as(name).accepts(hints);
+        assertThat(reflection().onField(Objects.requireNonNull(ReflectionUtils.findField(owner.getClass(), name))))
+                .as(name)
+                .accepts(hints);
     }
 }

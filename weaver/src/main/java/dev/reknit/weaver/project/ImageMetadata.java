@@ -73,7 +73,8 @@ public final class ImageMetadata {
     private static Set<String> furtherClasses(ClassPath classPath, ClassIndex index)
             throws IOException, WeaveFailedException {
         Set<String> names = new TreeSet<>();
-        for (Map.Entry<Path, byte[]> file : classPath.all(NativeImage.FURTHER_CLASSES).entrySet()) {
+        for (Map.Entry<Path, byte[]> file :
+                classPath.all(NativeImage.FURTHER_CLASSES).entrySet()) {
             for (String line : new String(file.getValue(), UTF_8).lines().toList()) {
                 String name = line.replaceAll("^\uFEFF|#.*", "").strip();
                 if (!name.isEmpty()) {
@@ -92,25 +93,30 @@ public final class ImageMetadata {
         find(classes.application.stream()).forEach(this::addApplication);
         find(classes.mentioned()).forEach(this::addMentioned);
         for (byte[] settings : classPath.all(SourceProbe.FILE).values()) {
-            Stream<String> words = Pattern.compile("[^\\p{javaJavaIdentifierPart}.]+")
-                    .splitAsStream(new String(settings, UTF_8));
+            Stream<String> words =
+                    Pattern.compile("[^\\p{javaJavaIdentifierPart}.]+").splitAsStream(new String(settings, UTF_8));
             find(words.map(each -> each.replace('.', '/'))).forEach(each -> register(each, "allPublicConstructors"));
         }
         return Map.of(
-                REFLECTION, join("[\n", reflection, "\n]\n"),
-                PROXIES, join("[\n", proxies, "\n]\n"),
-                SERIALIZATION, join("[\n", serialization, "\n]\n"),
-                RESOURCES, join("{\"resources\":{\"includes\":[\n", resources, "\n]}}\n"),
-                NativeImage.INDEX, String.join("", fieldCounts).getBytes(UTF_8));
+                REFLECTION,
+                join("[\n", reflection, "\n]\n"),
+                PROXIES,
+                join("[\n", proxies, "\n]\n"),
+                SERIALIZATION,
+                join("[\n", serialization, "\n]\n"),
+                RESOURCES,
+                join("{\"resources\":{\"includes\":[\n", resources, "\n]}}\n"),
+                NativeImage.INDEX,
+                String.join("", fieldCounts).getBytes(UTF_8));
     }
 
     private void addInspected(ClassModel type) {
         if (classes.isOfJdk(type.name())) {
             register(type);
-if (isSubtype(type, "java/lang/Enum")) { // An empty EnumMap is serialized to find its key type.
-serialization.add(entry(type.binaryName(), /* isConditional= */ false, List.of()));
-}
-return;
+            if (isSubtype(type, "java/lang/Enum")) { // An empty EnumMap is serialized to find its key type.
+                serialization.add(entry(type.binaryName(), /* isConditional= */ false, List.of()));
+            }
+            return;
         }
         boolean isOwn = classes.application.contains(type.name());
         boolean isSerializable = !type.isInterface() && classes.isSerializable(type.name());
@@ -202,6 +208,8 @@ return;
     }
 
     private static byte[] join(String prefix, Set<String> entries, String suffix) {
-        return entries.stream().collect(Collectors.joining(",\n", prefix, suffix)).getBytes(UTF_8);
+        return entries.stream()
+                .collect(Collectors.joining(",\n", prefix, suffix))
+                .getBytes(UTF_8);
     }
 }

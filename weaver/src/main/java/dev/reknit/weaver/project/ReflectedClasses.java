@@ -85,7 +85,8 @@ final class ReflectedClasses {
         String name = FileTrees.internalName(file);
         packages.computeIfAbsent(packageOf(name), any -> new ArrayList<>()).add(name);
         Stream.concat(Stream.ofNullable(raw.superName()), raw.interfaces().stream())
-                .forEach(each -> subtypes.computeIfAbsent(each, any -> new ArrayList<>()).add(name));
+                .forEach(each ->
+                        subtypes.computeIfAbsent(each, any -> new ArrayList<>()).add(name));
         return name;
     }
 
@@ -105,7 +106,9 @@ final class ReflectedClasses {
             return;
         }
         // A field of the type Object or List does not show its class, so any data that the code mentions counts.
-        mentioned().filter(each -> isSerializable(each) && !each.startsWith(RUNTIME)).forEach(pending::add);
+        mentioned()
+                .filter(each -> isSerializable(each) && !each.startsWith(RUNTIME))
+                .forEach(pending::add);
         inspectPackage(RUNTIME + "state/collections/");
         Set<String> seen = new HashSet<>();
         for (String next = pending.poll(); next != null; next = pending.poll()) {
@@ -122,7 +125,8 @@ final class ReflectedClasses {
         }
         pending.addAll(subtypes.getOrDefault(type.name(), List.of()));
         for (ClassModel level : index.withSuperclasses(type)) {
-            boolean isLibrary = !application.contains(level.name()) && !level.name().startsWith(RUNTIME);
+            boolean isLibrary =
+                    !application.contains(level.name()) && !level.name().startsWith(RUNTIME);
             if (isLibrary) {
                 inspectPackage(level.packagePrefix()); // It has the views, nodes and serialized forms of the class.
             }

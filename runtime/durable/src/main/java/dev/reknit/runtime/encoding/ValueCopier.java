@@ -107,7 +107,7 @@ public final class ValueCopier {
         try {
             return object.getClass().getMethod("equals", Object.class).getDeclaringClass() != Object.class;
         } catch (NoSuchMethodException unregistered) {
-return true; // A native image hides an overriding method that has no metadata.
+            return true; // A native image hides an overriding method that has no metadata.
         }
     }
 }

@@ -95,10 +95,13 @@ public final class NativeImage {
         try {
             for (URL each : Collections.list(NativeImage.class.getClassLoader().getResources(INDEX))) {
                 try (InputStream in = each.openStream()) {
-                    new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(line -> {
-                        int space = line.lastIndexOf(' ');
-                        counts.putIfAbsent(line.substring(0, space), Integer.valueOf(line.substring(space + 1)));
-                    });
+                    new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                            .lines()
+                            .forEach(line -> {
+                                int space = line.lastIndexOf(' ');
+                                counts.putIfAbsent(
+                                        line.substring(0, space), Integer.valueOf(line.substring(space + 1)));
+                            });
                 }
             }
         } catch (IOException failure) {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.jmx;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Observer;
+import dev.reknit.runtime.internal.SourceProbe;
 
 /**
  * Registers the program's beans with the platform's server, unless the system property {@code reknit/jmx/enabled} is

@@ -34,21 +34,19 @@ record MemberId(String name, int seed, boolean anonymous) {
 
     private static @Nullable String ownText(Object described) {
         try {
-            return inheritsToString(described.getClass())
-                    ? null
-                    : described.toString();
-} catch (Throwable broken) {
-return null;
-}
-}
+            return inheritsToString(described.getClass()) ? null : described.toString();
+        } catch (Throwable broken) {
+            return null;
+        }
+    }
 
-private static boolean inheritsToString(Class<?> type) {
-try {
-return type.getMethod("toString").getDeclaringClass() == Object.class;
-} catch (NoSuchMethodException unregistered) {
-return false; // A native image hides an overriding method that has no metadata.
-}
-}
+    private static boolean inheritsToString(Class<?> type) {
+        try {
+            return type.getMethod("toString").getDeclaringClass() == Object.class;
+        } catch (NoSuchMethodException unregistered) {
+            return false; // A native image hides an overriding method that has no metadata.
+        }
+    }
 
     /**
      * Returns whether a text looks like a generated list of fields. Records, Lombok, Kotlin and IDEs write

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.redundancy;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Key;
 import dev.reknit.runtime.PooledMethod;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -82,9 +82,9 @@ final class ProxyWriter {
      * @return null if that is impossible, such as when a result type is inaccessible to the class
      */
     static @Nullable Factory generate(MethodHandles.Lookup lookup, Class<?> type) {
-if (SourceProbe.IN_NATIVE_IMAGE) {
-return null; // An image cannot define classes.
-}
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+            return null; // An image cannot define classes.
+        }
         try {
             Map<String, Method> methods = new LinkedHashMap<>();
             int slots = 0;

@@ -1,11 +1,11 @@
 package dev.reknit.runtime.redundancy;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -87,9 +87,9 @@ public final class RedundantField {
             }
         }
         if (SourceProbe.IN_NATIVE_IMAGE) {
-NativeImage.require(lookup.lookupClass());
-}
-return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
+            NativeImage.require(lookup.lookupClass());
+        }
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
     }
 
     /** Creates a virtual field named "replicas" that represents the replicas of a class. */

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.search;
 
+import dev.reknit.runtime.client.Getter;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
-import dev.reknit.runtime.client.Getter;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -52,9 +52,9 @@ final class ClientSearch {
     private final List<Object> toVisit = new ArrayList<>();
 
     /** Whether a native image has hidden the fields of an object, which may lead to any client. */
-private boolean isIncomplete;
+    private boolean isIncomplete;
 
-private ClientSearch() {}
+    private ClientSearch() {}
 
     /** Starts a search at the receiver, the arguments, and the static fields that the code reads. */
     static ClientSearch from(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments)
@@ -80,9 +80,9 @@ private ClientSearch() {}
                 return false;
             } else {
                 found = true;
-}
-}
-return found && !isIncomplete;
+            }
+        }
+        return found && !isIncomplete;
     }
 
     /**
@@ -99,9 +99,9 @@ return found && !isIncomplete;
                 break;
             }
             if (isIncomplete) {
-return false;
-}
-List<Object> level = List.copyOf(toVisit);
+                return false;
+            }
+            List<Object> level = List.copyOf(toVisit);
             toVisit.clear();
             for (Object each : level) {
                 Object redirectSetting = redirects.read(each);
@@ -138,7 +138,7 @@ List<Object> level = List.copyOf(toVisit);
                 addFields(object.getClass().getNestHost(), null);
             }
             isIncomplete |= SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(object.getClass());
-addFields(object.getClass(), object);
+            addFields(object.getClass(), object);
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.search;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.ClassCode;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
@@ -92,7 +92,9 @@ record ReachedCode(
             Class<?> enclosing =
                     Class.forName(lambda.getName().split("\\$\\$Lambda", 2)[0], false, lambda.getClassLoader());
             // An image does not show the captured types, so all lambdas of the interface are candidates.
-String factory = SourceProbe.IN_NATIVE_IMAGE ? ")" + lambda.getInterfaces()[0].descriptorString() : factoryDescriptor(lambda);
+            String factory = SourceProbe.IN_NATIVE_IMAGE
+                    ? ")" + lambda.getInterfaces()[0].descriptorString()
+                    : factoryDescriptor(lambda);
             return ClassCode.of(enclosing).values().stream()
                     .flatMap(List::stream)
                     .filter(use -> use.factory().endsWith(factory))

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
-import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -182,8 +182,11 @@ final class AliasSearch {
     private void follow(Object object, Consumer<@Nullable Object> edges) {
         try {
             Class<?> type = object instanceof Class<?> named ? named : object.getClass();
-            hasSkipped |= SourceProbe.IN_NATIVE_IMAGE && !ThreadTraits.hasUseBarriers(type) && NativeImage.hidesFields(type) && CapturableTypes.isData(type);
-if (object == type || !(TypeRules.isJdk(type) || type.isArray())) {
+            hasSkipped |= SourceProbe.IN_NATIVE_IMAGE
+                    && !ThreadTraits.hasUseBarriers(type)
+                    && NativeImage.hidesFields(type)
+                    && CapturableTypes.isData(type);
+            if (object == type || !(TypeRules.isJdk(type) || type.isArray())) {
                 followFields(object == type ? null : object, type, edges);
             }
             if (type.isHidden() && !ThreadTraits.isMarked(type)) {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -87,10 +87,10 @@ final class CaptureLayouts {
 
     /** Returns the layout of an application class: its fields, and the contents of the JDK class that it extends. */
     private CaptureLayout layoutOfFields(Class<?> type) {
-String refusal = SourceProbe.IN_NATIVE_IMAGE ? ImageTypes.refusal(type) : null;
-if (refusal != null) {
-return CaptureLayout.refused(refusal);
-}
+        String refusal = SourceProbe.IN_NATIVE_IMAGE ? ImageTypes.refusal(type) : null;
+        if (refusal != null) {
+            return CaptureLayout.refused(refusal);
+        }
         try {
             return CacheCodec.covers(type) ? new CaptureLayout(List.of(new CacheCodec()), null) : collectCodecs(type);
         } catch (LinkageError missing) {

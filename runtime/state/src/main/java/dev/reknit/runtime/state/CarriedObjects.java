@@ -76,10 +76,11 @@ final class CarriedObjects {
         return found;
     }
 
-/** In a native image, serialization fails on an element without metadata. The codecs show those elements anyway. */
-private static boolean isUnwrapped(Object object) {
-String name = object.getClass().getName();
-return object.getClass().getNestHost() == Collections.class && object instanceof Serializable
-&& !(SourceProbe.IN_NATIVE_IMAGE && (name.contains("$Singleton") || name.endsWith("$CopiesList")));
-}
+    /** In a native image, serialization fails on an element without metadata. The codecs show those elements anyway. */
+    private static boolean isUnwrapped(Object object) {
+        String name = object.getClass().getName();
+        return object.getClass().getNestHost() == Collections.class
+                && object instanceof Serializable
+                && !(SourceProbe.IN_NATIVE_IMAGE && (name.contains("$Singleton") || name.endsWith("$CopiesList")));
+    }
 }

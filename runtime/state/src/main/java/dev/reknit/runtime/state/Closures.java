@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.Callable;
@@ -47,9 +47,9 @@ final class Closures {
     }
 
     private static boolean captures(Class<?> type) {
-if (SourceProbe.IN_NATIVE_IMAGE && type.isHidden()) {
-return true; // An image does not show the fields of a lambda.
-}
+        if (SourceProbe.IN_NATIVE_IMAGE && type.isHidden()) {
+            return true; // An image does not show the fields of a lambda.
+        }
         for (Field each : type.getDeclaredFields()) {
             if (!Modifier.isStatic(each.getModifiers()) && FollowedFields.mayLeadToPart(each)) {
                 return true;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.keys.KeyedTable;
 import java.lang.reflect.Field;
@@ -108,9 +108,9 @@ public final class CopyRules {
     }
 
     private static boolean hasValuesOnly(Class<?> type, Set<Class<?>> visited) {
-if (SourceProbe.IN_NATIVE_IMAGE && ImageTypes.refusal(type) != null) {
-return false;
-}
+        if (SourceProbe.IN_NATIVE_IMAGE && ImageTypes.refusal(type) != null) {
+            return false;
+        }
         try {
             for (Class<?> each = type; each != Object.class && each != Record.class; each = each.getSuperclass()) {
                 if (TypeRules.isJdk(each)) {
@@ -146,7 +146,8 @@ return false;
     }
 
     private static boolean isRecordOfValues(Class<?> type, Set<Class<?>> seen) {
-        return type.isRecord() && !(SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(type))
+        return type.isRecord()
+                && !(SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(type))
                 && (!seen.add(type) // A type that recurs is decided by its first occurrence.
                         || Arrays.stream(type.getRecordComponents())
                                 .map(RecordComponent::getType)

@@ -57,9 +57,9 @@ final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
         private final Deque<Object> pending = new ArrayDeque<>();
 
         void add(@Nullable Object object) {
-if (SourceProbe.IN_NATIVE_IMAGE && object != null) {
-ImageTypes.checkPart(object);
-}
+            if (SourceProbe.IN_NATIVE_IMAGE && object != null) {
+                ImageTypes.checkPart(object);
+            }
             if (object != null
                     && !(object instanceof Marked)
                     && !PartLayout.of(object).codecs().isEmpty()

@@ -51,7 +51,7 @@ final class JdkContents {
         try {
             return type.getMethod(method).getDeclaringClass() != Object.class;
         } catch (NoSuchMethodException unregistered) {
-return true; // A native image hides an overriding method that has no metadata.
+            return true; // A native image hides an overriding method that has no metadata.
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -135,7 +135,8 @@ final class KeptParts {
      */
     static boolean mayBeIn(Object holder) {
         return holder instanceof Class
-                || holder instanceof Proxy || isUnreadable(holder.getClass())
+                || holder instanceof Proxy
+                || isUnreadable(holder.getClass())
                 || !REFERENCES.get(holder.getClass()).ofInstances().isEmpty();
     }
 
@@ -145,9 +146,9 @@ final class KeptParts {
      */
     static List<Object> in(Object holder, List<StateParts> states) {
         if (isUnreadable(holder instanceof Class<?> type ? type : holder.getClass())) {
-return List.of(ImageTypes.ANY_PART);
-}
-KeptParts search = new KeptParts(states);
+            return List.of(ImageTypes.ANY_PART);
+        }
+        KeptParts search = new KeptParts(states);
         if (holder instanceof Class<?> type) {
             search.queueFields(REFERENCES.get(type).ofClass(), null);
         } else {
@@ -173,8 +174,8 @@ KeptParts search = new KeptParts(states);
             parts.add(storage);
         }
         if (isUnreadable(object.getClass())) {
-parts.add(ImageTypes.ANY_PART);
-} else if (references.kind() == Kind.UNWOVEN) {
+            parts.add(ImageTypes.ANY_PART);
+        } else if (references.kind() == Kind.UNWOVEN) {
             queueFields(references.ofInstances(), object);
         } else if (budget > 0 && (references.kind() == Kind.OF_JDK || shouldEnter(object, isPart))) {
             queueContents(storage);
@@ -182,10 +183,10 @@ parts.add(ImageTypes.ANY_PART);
     }
 
     private static boolean isUnreadable(Class<?> type) {
-return SourceProbe.IN_NATIVE_IMAGE && ImageTypes.isUnreadable(type);
-}
+        return SourceProbe.IN_NATIVE_IMAGE && ImageTypes.isUnreadable(type);
+    }
 
-/** The search enters neither a durable object, nor an object that belongs to another state. */
+    /** The search enters neither a durable object, nor an object that belongs to another state. */
     private static boolean shouldEnter(Object woven, boolean isPart) {
         return !InstanceLock.isDurable(woven) && (isPart || Keeper.of(woven) == null);
     }

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.nio.Buffer;
@@ -106,9 +106,9 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
             return tracked ? ofTracked(type) : ofJdk(type);
         }
         if (SourceProbe.IN_NATIVE_IMAGE && ImageTypes.isUnreadable(type)) {
-return new PartLayout(Role.CURSOR, List.of());
-}
-// A class outside the JDK has a rule only if it is not state or cannot be copied, such as a logger or a thread.
+            return new PartLayout(Role.CURSOR, List.of());
+        }
+        // A class outside the JDK has a rule only if it is not state or cannot be copied, such as a logger or a thread.
         return TypeRules.find(type) == null ? ofApplication(type) : IGNORED;
     }
 

@@ -121,9 +121,9 @@ final class PartWalk implements Codec.References {
      */
     private void visit(Object object, boolean isPart, boolean isStart) {
         if (SourceProbe.IN_NATIVE_IMAGE && isPart) {
-ImageTypes.checkPart(object);
-}
-PartLayout layout = PartLayout.of(object);
+            ImageTypes.checkPart(object);
+        }
+        PartLayout layout = PartLayout.of(object);
         switch (layout.role()) {
             case IGNORED -> {}
             case CURSOR -> foundHiddenSource |= depth == Depth.ALL;

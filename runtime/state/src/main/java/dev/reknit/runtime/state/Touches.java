@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.PartLayout.Role;
 import dev.reknit.runtime.state.PartWalk.Depth;
 import dev.reknit.runtime.state.StateParts.Membership;

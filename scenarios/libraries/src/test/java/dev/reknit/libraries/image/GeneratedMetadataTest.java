@@ -36,9 +36,11 @@ class GeneratedMetadataTest extends MissingMetadataCases {
     void poolsClientsAndSettings_areRegistered() {
         Path metadata = classes.resolve("META-INF/native-image/dev.reknit/application");
 
-        assertThat(metadata.resolve("proxy-config.json")).content()
+        assertThat(metadata.resolve("proxy-config.json"))
+                .content()
                 .contains("Sync$Mirror", "java.util.concurrent.Callable", "com.acme.Calls$Client");
-        assertThat(metadata.resolve("reflect-config.json")).content()
+        assertThat(metadata.resolve("reflect-config.json"))
+                .content()
                 .contains("java.util.zip.DataFormatException", "java.time.Month", "RegularImmutableList");
     }
 

@@ -38,11 +38,11 @@ final class ImageProject {
             "dev.reknit.runtime.durable.Outbox",
             "com.github.benmanes.caffeine.cache.Cache",
             "com.google.common.collect.Multimap",
-"com.google.common.util.concurrent.internal.InternalFutures",
+            "com.google.common.util.concurrent.internal.InternalFutures",
             "org.slf4j.Logger");
 
     final Path classes;
-    
+
     private final List<Path> libraries = new ArrayList<>();
 
     /** What a process has printed. */
@@ -52,7 +52,8 @@ final class ImageProject {
         classes = folder.resolve("classes");
         for (String each : DEPENDENCIES) {
             Class<?> type = Class.forName(each, false, ImageProject.class.getClassLoader());
-            libraries.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
+            libraries.add(Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI()));
         }
         libraries.add(compile(folder.resolve("library"), SOURCES.resolve("library")));
         compile(classes, SOURCES.resolve("application"), readmePrograms(folder.resolve("readme")));
@@ -103,12 +104,17 @@ final class ImageProject {
 
     /** Returns the command that runs the application on a JVM. */
     List<String> jvm(String... options) {
-        return ChildJvm.java().classPath(classPath()).options(options).main("Main", List.of()).command();
+        return ChildJvm.java()
+                .classPath(classPath())
+                .options(options)
+                .main("Main", List.of())
+                .command();
     }
 
     /** Prepares a command with further arguments, which are separated by spaces. */
     static ProcessBuilder process(List<String> command, Path folder, String arguments) throws IOException {
-        return new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments.split(" "))).toList())
+        return new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments.split(" ")))
+                        .toList())
                 .directory(Files.createDirectories(folder).toFile())
                 .redirectError(folder.resolve("err.txt").toFile());
     }
@@ -121,7 +127,9 @@ final class ImageProject {
         Path out = builder.directory().toPath().resolve("out.txt");
         Process process = builder.redirectOutput(out.toFile()).start();
         try {
-            assertThat(process.waitFor(minutes, TimeUnit.MINUTES)).as("%s ends", builder.command()).isTrue();
+            assertThat(process.waitFor(minutes, TimeUnit.MINUTES))
+                    .as("%s ends", builder.command())
+                    .isTrue();
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();

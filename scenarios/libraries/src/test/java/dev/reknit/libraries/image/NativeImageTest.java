@@ -105,8 +105,19 @@ class NativeImageTest extends MissingMetadataCases {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "Visits", "store transfer", "store values", "halt values", "store library", "halt library",
-                "store guava", "halt guava", "halt views", "halt sorted", "halt holders", "halt commands", "store outbox"
+                "Visits",
+                "store transfer",
+                "store values",
+                "halt values",
+                "store library",
+                "halt library",
+                "store guava",
+                "halt guava",
+                "halt views",
+                "halt sorted",
+                "halt holders",
+                "halt commands",
+                "store outbox"
             })
     void store_passesBetweenImageAndJvm(String arguments) throws Exception {
         String previous = "";
@@ -134,7 +145,10 @@ class NativeImageTest extends MissingMetadataCases {
         });
         server.start();
         try {
-            Output output = run(image, folder, "Fetch http://localhost:" + server.getAddress().getPort());
+            Output output = run(
+                    image,
+                    folder,
+                    "Fetch http://localhost:" + server.getAddress().getPort());
 
             assertThat(output.out()).as(output.err()).endsWith(" 200");
         } finally {

@@ -1,7 +1,5 @@
 package dev.reknit.libraries.image;
 
-import java.io.Serializable;
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.runtime.client.Getter;
 import dev.reknit.weaver.project.FileTrees;
 import java.io.IOException;
+import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +30,12 @@ import org.junit.jupiter.api.Test;
 /** Compares the metadata for native images in the runtime's jars with their code. */
 class ShippedMetadataTest {
     private static final List<String> MODULES = List.of(
-            "annotations", "runtime/policies", "runtime/state", "runtime/store", "runtime/backup", "runtime/shipping",
+            "annotations",
+            "runtime/policies",
+            "runtime/state",
+            "runtime/store",
+            "runtime/backup",
+            "runtime/shipping",
             "runtime/durable");
 
     /** The sources, by the names of their classes. */
@@ -40,23 +45,29 @@ class ShippedMetadataTest {
     private static final List<JsonNode> ENTRIES = new ArrayList<>();
     private static final Set<String> REFLECTED = new TreeSet<>();
     private static final Set<String> PROXIED = new TreeSet<>();
-private static final Set<String> SERIALIZED = new TreeSet<>();
+    private static final Set<String> SERIALIZED = new TreeSet<>();
 
     @BeforeAll
     static void read() throws IOException {
         for (String module : MODULES) {
-            for (Map.Entry<String, Path> each : FileTrees.list(Path.of("../..", module, "src/main")).entrySet()) {
+            for (Map.Entry<String, Path> each :
+                    FileTrees.list(Path.of("../..", module, "src/main")).entrySet()) {
                 String name = each.getKey();
                 if (name.endsWith(".java")) {
-                    SOURCES.put(name.replaceAll("^java/|\\.java$", "").replace('/', '.'), Files.readString(each.getValue()));
+                    SOURCES.put(
+                            name.replaceAll("^java/|\\.java$", "").replace('/', '.'),
+                            Files.readString(each.getValue()));
                 } else if (name.endsWith(".Parts")) {
-                    Files.readAllLines(each.getValue()).stream().filter(line -> line.matches("\\w.*")).forEach(PARTS::add);
+                    Files.readAllLines(each.getValue()).stream()
+                            .filter(line -> line.matches("\\w.*"))
+                            .forEach(PARTS::add);
                 } else if (name.matches(".*/(reflect|proxy|serialization)-config.json")) {
                     JsonNode file = new ObjectMapper().readTree(each.getValue().toFile());
-Set<String> names = name.contains("/reflect-") ? REFLECTED : name.contains("/proxy-") ? PROXIED : SERIALIZED;
-for (JsonNode entry : file.isArray() ? file : file.path("types")) {
-ENTRIES.add(entry);
-names.add(nameOf(entry));
+                    Set<String> names =
+                            name.contains("/reflect-") ? REFLECTED : name.contains("/proxy-") ? PROXIED : SERIALIZED;
+                    for (JsonNode entry : file.isArray() ? file : file.path("types")) {
+                        ENTRIES.add(entry);
+                        names.add(nameOf(entry));
                     }
                 }
             }
@@ -64,7 +75,10 @@ names.add(nameOf(entry));
     }
 
     private static String nameOf(JsonNode entry) {
-        return (entry.has("name") ? entry.path("name") : entry.path("interfaces").path(0)).asText();
+        return (entry.has("name")
+                        ? entry.path("name")
+                        : entry.path("interfaces").path(0))
+                .asText();
     }
 
     @Test
@@ -73,9 +87,9 @@ names.add(nameOf(entry));
         for (JsonNode entry : ENTRIES) {
             String condition = entry.path("condition").path("typeReachable").asText("java.lang.Object");
             if (nameOf(entry).startsWith("dev.reknit.")) {
-assertThat(exists(nameOf(entry))).as("%s exists", nameOf(entry)).isTrue();
-}
-if (!condition.matches("(dev.reknit|com.github.benmanes).*") && !exists(condition)) {
+                assertThat(exists(nameOf(entry))).as("%s exists", nameOf(entry)).isTrue();
+            }
+            if (!condition.matches("(dev.reknit|com.github.benmanes).*") && !exists(condition)) {
                 continue; // an optional library, or a newer JDK
             }
             load(condition);
@@ -83,14 +97,19 @@ if (!condition.matches("(dev.reknit|com.github.benmanes).*") && !exists(conditio
             for (JsonNode each : entry.path("fields")) {
                 assertThat(type).hasDeclaredFields(each.path("name").asText());
             }
-            List<String> declared = Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
+            List<String> declared = Stream.concat(
+                            Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
                     .map(each -> (each instanceof Method ? each.getName() : "<init>")
-                            + Stream.of(each.getParameterTypes()).map(Class::getTypeName).toList())
+                            + Stream.of(each.getParameterTypes())
+                                    .map(Class::getTypeName)
+                                    .toList())
                     .toList();
             for (JsonNode each : entry.path("methods")) {
                 List<String> parameters = new ArrayList<>();
                 each.path("parameterTypes").forEach(parameter -> parameters.add(parameter.asText()));
-                assertThat(declared).as(type.getName()).contains(each.path("name").asText() + parameters);
+                assertThat(declared)
+                        .as(type.getName())
+                        .contains(each.path("name").asText() + parameters);
             }
         }
     }
@@ -99,9 +118,12 @@ if (!condition.matches("(dev.reknit|com.github.benmanes).*") && !exists(conditio
     void parts_areRegistered() throws Exception {
         assertThat(REFLECTED).containsAll(PARTS);
         for (String each : REFLECTED) {
-            Class<?> parent = each.startsWith("com.github.benmanes") ? load(each).getSuperclass() : null;
+            Class<?> parent =
+                    each.startsWith("com.github.benmanes") ? load(each).getSuperclass() : null;
             if (parent != null && parent.getClassLoader() != null) {
-                assertThat(REFLECTED).as("Caffeine finds inherited fields by name").contains(parent.getName());
+                assertThat(REFLECTED)
+                        .as("Caffeine finds inherited fields by name")
+                        .contains(parent.getName());
             }
         }
     }
@@ -110,22 +132,31 @@ if (!condition.matches("(dev.reknit|com.github.benmanes).*") && !exists(conditio
     void classesNamedInCode_areRegistered() {
         Pattern literal = Pattern.compile("Class\\.forName\\(\\s*\"([\\w.$]+)\"");
 
-        assertThat(SOURCES.values().stream().flatMap(each -> literal.matcher(each).results()).map(each -> each.group(1)))
+        assertThat(SOURCES.values().stream()
+                        .flatMap(each -> literal.matcher(each).results())
+                        .map(each -> each.group(1)))
                 .isNotEmpty()
                 .isSubsetOf(REFLECTED);
     }
 
     @Test
     void classesThatFindTheirOwnFields_areRegistered() {
-        assertThat(classesWith("findVarHandle\\(|FieldUpdater\\.newUpdater\\(")).isSubsetOf(REFLECTED.stream().map(each -> each.replaceFirst("\\$.*", "")).toList());
+        assertThat(classesWith("findVarHandle\\(|FieldUpdater\\.newUpdater\\("))
+                .isSubsetOf(REFLECTED.stream()
+                        .map(each -> each.replaceFirst("\\$.*", ""))
+                        .toList());
     }
 
     @Test
-void wrappersOfTheJdk_canBeUnwrappedBySerialization() {
-assertThat(Stream.of(Collections.class.getNestMembers()).filter(Serializable.class::isAssignableFrom).map(Class::getName)).isNotEmpty().isSubsetOf(SERIALIZED);
-}
+    void wrappersOfTheJdk_canBeUnwrappedBySerialization() {
+        assertThat(Stream.of(Collections.class.getNestMembers())
+                        .filter(Serializable.class::isAssignableFrom)
+                        .map(Class::getName))
+                .isNotEmpty()
+                .isSubsetOf(SERIALIZED);
+    }
 
-@Test
+    @Test
     void annotations_canBeReadAndConfigured() {
         assertThat(classesWith("(?s)package dev.reknit(.preset)?;.*\npublic @interface "))
                 .isSubsetOf(REFLECTED)
@@ -172,7 +203,9 @@ assertThat(Stream.of(Collections.class.getNestMembers()).filter(Serializable.cla
 
     private static List<String> classesWith(String regex) {
         Pattern pattern = Pattern.compile(regex);
-        List<String> found = SOURCES.keySet().stream().filter(each -> pattern.matcher(SOURCES.get(each)).find()).toList();
+        List<String> found = SOURCES.keySet().stream()
+                .filter(each -> pattern.matcher(SOURCES.get(each)).find())
+                .toList();
         assertThat(found).isNotEmpty();
         return found;
     }

@@ -1,7 +1,7 @@
 package dev.reknit.spring.internal.http;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.spring.SpringCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -203,7 +203,8 @@ public final class ClientInternals {
 
     /** Calls the public method that has a name and the number of parameters; returns null if there is none. */
     public static @Nullable Object invoke(@Nullable Object owner, String name, @Nullable Object... arguments) {
-        for (Method each : owner == null ? new Method[0] : visibleType(owner.getClass()).getMethods()) {
+        for (Method each :
+                owner == null ? new Method[0] : visibleType(owner.getClass()).getMethods()) {
             if (each.getName().equals(name)
                     && each.getParameterCount() == arguments.length
                     && !each.isVarArgs()
@@ -214,8 +215,8 @@ public final class ClientInternals {
         return null;
     }
 
-/** A native image has the method of a lambda only in its interface. */
-private static Class<?> visibleType(Class<?> type) {
-return SourceProbe.IN_NATIVE_IMAGE && type.isHidden() ? type.getInterfaces()[0] : type;
-}
+    /** A native image has the method of a lambda only in its interface. */
+    private static Class<?> visibleType(Class<?> type) {
+        return SourceProbe.IN_NATIVE_IMAGE && type.isHidden() ? type.getInterfaces()[0] : type;
+    }
 }

@@ -56,7 +56,8 @@ final class HttpGuardHints implements RuntimeHintsRegistrar {
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader loader) {
         Consumer<Class<?>> fields = type -> ReflectionUtils.doWithFields(
                 type, hints.reflection()::registerField, each -> !Modifier.isStatic(each.getModifiers()));
-        Consumer<Class<?>> methods = type -> hints.reflection().registerType(type, MemberCategory.INVOKE_PUBLIC_METHODS);
+        Consumer<Class<?>> methods =
+                type -> hints.reflection().registerType(type, MemberCategory.INVOKE_PUBLIC_METHODS);
         forEachPresent(ClientInternals.EXPECTED.keySet(), loader, fields);
         forEachPresent(READ, loader, fields);
         forEachPresent(INVOKED, loader, methods);
@@ -67,7 +68,8 @@ final class HttpGuardHints implements RuntimeHintsRegistrar {
         });
     }
 
-    private static void forEachPresent(Collection<String> names, @Nullable ClassLoader loader, Consumer<Class<?>> action) {
+    private static void forEachPresent(
+            Collection<String> names, @Nullable ClassLoader loader, Consumer<Class<?>> action) {
         for (String each : names) {
             Class<?> type;
             try {

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.durable.context;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
 import dev.reknit.OnDivergence;
@@ -10,6 +8,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.JournaledMethods;
 import dev.reknit.runtime.store.Stores;
@@ -90,9 +90,9 @@ public record DurableClass(
             MethodHandles.Lookup lookup, String classes, UnaryOperator<JournaledMethods> withBuiltIn) {
         Class<?> type = lookup.lookupClass();
         if (SourceProbe.IN_NATIVE_IMAGE) {
-NativeImage.require(type);
-}
-Checkpointed annotation = type.getAnnotation(Checkpointed.class);
+            NativeImage.require(type);
+        }
+        Checkpointed annotation = type.getAnnotation(Checkpointed.class);
         if (annotation == null) {
             throw new IllegalStateException(type.getName() + " is not annotated with @Checkpointed");
         }

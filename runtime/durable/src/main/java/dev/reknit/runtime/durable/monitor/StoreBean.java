@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.monitor;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.durable.BackupSchedule;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.StoreMXBean;
@@ -14,6 +13,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.jmx.DescribedBean;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.view.StoreView;
@@ -43,7 +43,9 @@ public final class StoreBean implements StoreMXBean {
      * {@code false}.
      */
     static void register(DurableStore store) {
-        if (store.isClosed() || SourceProbe.IN_NATIVE_IMAGE || "false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
+        if (store.isClosed()
+                || SourceProbe.IN_NATIVE_IMAGE
+                || "false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
             return;
         }
         try {

@@ -42,7 +42,7 @@ final class ResultKinds {
             try {
                 return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
             } catch (NoSuchMethodException unregistered) {
-return true; // A native image hides an overriding method that has no metadata.
+                return true; // A native image hides an overriding method that has no metadata.
             }
         }
     };

@@ -32,7 +32,7 @@ final class MutableKeys {
             try {
                 return type.getMethod("hashCode").getDeclaringClass() != Object.class;
             } catch (NoSuchMethodException unregistered) {
-return true; // A native image hides an overriding method that has no metadata.
+                return true; // A native image hides an overriding method that has no metadata.
             }
         }
     };

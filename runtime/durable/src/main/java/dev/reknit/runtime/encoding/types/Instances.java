@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.io.OptionalDataException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -70,23 +70,25 @@ public final class Instances {
     /** Returns an object whose fields are all null, 0 or false. */
     public static Object blank(Class<?> type) {
         return SourceProbe.IN_NATIVE_IMAGE ? allocate(type) : create(BLANK.get(type));
-}
+    }
 
-/** A native image has an {@link #allocator} only for the constructor that deserialization would run. */
-private static Object allocate(Class<?> type) {
-try {
-Field unsafe = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
-unsafe.setAccessible(true);
-return unsafe.getType().getMethod("allocateInstance", Class.class).invoke(unsafe.get(null), type);
-} catch (ReflectiveOperationException failure) {
-throw cannotCreate(type, failure);
-}
-}
+    /** A native image has an {@link #allocator} only for the constructor that deserialization would run. */
+    private static Object allocate(Class<?> type) {
+        try {
+            Field unsafe = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
+            unsafe.setAccessible(true);
+            return unsafe.getType().getMethod("allocateInstance", Class.class).invoke(unsafe.get(null), type);
+        } catch (ReflectiveOperationException failure) {
+            throw cannotCreate(type, failure);
+        }
+    }
 
-private static StateReadException cannotCreate(Class<?> type, ReflectiveOperationException cause) {
-String remedy = SourceProbe.IN_NATIVE_IMAGE ? "In a native image, provide a StateCodec for it." : "Add the module jdk.unsupported to the JVM.";
-return new StateReadException("A " + type.getName() + " cannot be created. " + remedy, cause);
-}
+    private static StateReadException cannotCreate(Class<?> type, ReflectiveOperationException cause) {
+        String remedy = SourceProbe.IN_NATIVE_IMAGE
+                ? "In a native image, provide a StateCodec for it."
+                : "Add the module jdk.unsupported to the JVM.";
+        return new StateReadException("A " + type.getName() + " cannot be created. " + remedy, cause);
+    }
 
     static Object create(Constructor<?> constructor) {
         try {

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -11,6 +9,8 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.Comparator;
 import java.util.Objects;
@@ -52,10 +52,10 @@ public final class Serializers {
             return UnknownSerializer.ANY;
         }
         String refusal = SourceProbe.IN_NATIVE_IMAGE ? refusalInImage(type) : null;
-if (refusal != null) {
-return new RefusedSerializer(type, refusal);
-}
-if (type.isArray()) {
+        if (refusal != null) {
+            return new RefusedSerializer(type, refusal);
+        }
+        if (type.isArray()) {
             return ArraySerializer.of(type);
         }
         if (Enum.class.isAssignableFrom(type)) {
@@ -82,19 +82,20 @@ if (type.isArray()) {
     }
 
     /** Returns why a native image could not save or recover the objects of a class; null if it has their metadata. */
-private static @Nullable String refusalInImage(Class<?> type) {
-Class<?> element = type;
-while (element.isArray()) {
-element = element.getComponentType();
-}
-if (type.isArray() || type.isEnum()) {
-return element.isPrimitive() ? null : NativeImage.refusalByName(element);
-}
-boolean isInspected = !Enum.class.isAssignableFrom(type) && CapturableTypes.isData(type) && Codecs.of(type) == null;
-return isInspected ? NativeImage.refusal(GeneratedClasses.bean(type)) : null;
-}
+    private static @Nullable String refusalInImage(Class<?> type) {
+        Class<?> element = type;
+        while (element.isArray()) {
+            element = element.getComponentType();
+        }
+        if (type.isArray() || type.isEnum()) {
+            return element.isPrimitive() ? null : NativeImage.refusalByName(element);
+        }
+        boolean isInspected =
+                !Enum.class.isAssignableFrom(type) && CapturableTypes.isData(type) && Codecs.of(type) == null;
+        return isInspected ? NativeImage.refusal(GeneratedClasses.bean(type)) : null;
+    }
 
-/**
+    /**
      * Returns whether a field of a JDK type can hold an object that can be saved: the type or a subtype has a serializer,
      * or the application can implement it.
      */
