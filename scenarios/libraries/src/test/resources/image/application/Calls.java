@@ -124,7 +124,8 @@ public class Calls {
     @Hedge(delay = 1)
     @Idempotent
     CompletableFuture<String> hedge() {
-        return attempts.incrementAndGet() == 1 ? new CompletableFuture<>() : CompletableFuture.completedFuture("hedged");
+        boolean hangs = attempts.incrementAndGet() == 1;
+        return hangs ? new CompletableFuture<>() : CompletableFuture.completedFuture("hedged");
     }
 
     @Fallback(lastKnownGood = true)

@@ -4,6 +4,7 @@ import dev.reknit.*;
 import java.util.*;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import org.created.Created;
 import org.listed.Listed;
 import org.other.Tally;
 import org.strange.Strangers;
@@ -17,12 +18,15 @@ public class Rollbacks {
     private final Date date = new Date(5);
     private final AtomicLong atomic = new AtomicLong();
     private final Map<String, Integer> map = new LinkedHashMap<>();
+    private final List<IntSupplier> elements = new ArrayList<>();
     private IntSupplier counter;
 
     public Object run(String name) {
-        counter = name.equals("unregistered") ? Strangers.counter() : new Listed();
+        counter = name.equals("unregistered") ? Strangers.counter() : Listed.create();
+        elements.add(name.equals("element") ? Strangers.counter() : new Created());
         String outcome = Calls.outcome(this::change);
-        return List.of(outcome, tally, subclass, random.nextInt(100), date.getTime(), atomic, map, counter.getAsInt());
+        int counts = counter.getAsInt() * elements.get(0).getAsInt();
+        return List.of(outcome, tally, subclass, random.nextInt(100), date.getTime(), atomic, map, counts);
     }
 
     @Checkpointed
@@ -32,6 +36,7 @@ public class Rollbacks {
         date.setTime(random.nextInt());
         atomic.addAndGet(empty.hashCode());
         map.put("a", counter.getAsInt());
+        elements.get(0).getAsInt();
         throw new ArithmeticException();
     }
 }

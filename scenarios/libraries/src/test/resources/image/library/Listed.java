@@ -6,6 +6,10 @@ import java.util.function.IntSupplier;
 public final class Listed implements IntSupplier {
     private int count;
 
+    public static IntSupplier create() {
+        return new Listed();
+    }
+
     @Override
     public int getAsInt() {
         return ++count;

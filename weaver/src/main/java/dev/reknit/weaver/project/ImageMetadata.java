@@ -25,7 +25,7 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Generates the reachability metadata of a project for GraalVM's native images, and the index that {@link NativeImage}
- * reads. It has one file for each kind of metadata, since GraalVM 23.0 does not read {@code reachability-metadata.json}.
+ * reads. Each kind of metadata has a file, since GraalVM 23.0 does not read {@code reachability-metadata.json}.
  */
 public final class ImageMetadata {
     private static final String FOLDER = "META-INF/native-image/dev.reknit/application/";

@@ -95,6 +95,9 @@ final class ReflectedClasses {
         for (String each : application) {
             if (raw(each).hasTextBeginning(STATE_MARKS)) {
                 pending.add(each);
+                raw(each).methods().stream()
+                        .filter(call -> call.name().equals("<init>") && !call.owner().startsWith(RUNTIME))
+                        .forEach(call -> pending.add(call.owner()));
                 index.find(each).orElseThrow().methods().stream()
                         .filter(method -> !method.isInitializer())
                         .flatMap(method -> typesIn(method.descriptor(), method.signature()))

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
@@ -510,6 +512,10 @@ public final class StateTypes {
     /** Creates the failure for a saved object whose class {@link #find} does not return. */
     @Internal
     public StateReadException unknown(String name) {
+        if (SourceProbe.IN_NATIVE_IMAGE && !NativeImage.isIndexed(name)) {
+            return new StateReadException("The saved state has a " + name + ", " + NativeImage.reason(name)
+                    + ". If the class was renamed or moved, give it @FormerNames instead.");
+        }
         try {
             Class<?> type = Class.forName(name, false, loader);
             if (allowsApplicationClasses()

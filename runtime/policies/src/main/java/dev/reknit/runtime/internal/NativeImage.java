@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Knows which classes can be inspected in a GraalVM native image. Test {@link SourceProbe#IN_NATIVE_IMAGE} first.
  *
  * <p>In an image, reflection returns only the registered members of a class, and does not report that there are others.
- * The build plugins therefore write an index of the classes that they register, with the number of their fields. A class
- * has metadata if it is in the index, and reflection finds that many fields.
+ * The build plugins therefore write an index of the classes that they register, with the number of their fields. A
+ * class has metadata if it is in the index, and reflection finds that many fields.
  */
 public final class NativeImage {
     /** The resource with the index. Each line has a binary name, a space and a number. */
@@ -37,8 +37,8 @@ public final class NativeImage {
     private NativeImage() {}
 
     /**
-     * Returns whether reflection may miss fields that a class or its superclasses declare outside the JDK. That is always
-     * so for a lambda, whose class has no name by which it could be registered.
+     * Returns whether reflection may miss fields that a class or its superclasses declare outside the JDK. That is
+     * always so for a lambda, whose class has no name by which it could be registered.
      */
     public static boolean hidesFields(Class<?> type) {
         return firstUnregistered(type) != null;
@@ -47,7 +47,7 @@ public final class NativeImage {
     /** Returns why a class cannot be inspected and the remedy, worded to follow "it is a X, "; null if it can. */
     public static @Nullable String refusal(Class<?> type) {
         Class<?> missing = firstUnregistered(type);
-        return missing == null ? null : reason(missing);
+        return missing == null ? null : reason(missing.getName());
     }
 
     /** As {@link #refusal}, for a class that only has to be found by its name. */
@@ -56,7 +56,7 @@ public final class NativeImage {
             Class<?> unused = Class.forName(type.getName(), false, type.getClassLoader());
             return null;
         } catch (ClassNotFoundException unregistered) {
-            return reason(type);
+            return reason(type.getName());
         }
     }
 
@@ -72,9 +72,15 @@ public final class NativeImage {
         }
     }
 
-    private static String reason(Class<?> missing) {
+    /** Returns whether the index has a binary name. */
+    public static boolean isIndexed(String name) {
+        return FIELD_COUNTS.containsKey(name);
+    }
+
+    /** Returns the {@link #refusal} of the class with a binary name. */
+    public static String reason(String missing) {
         return "which lacks metadata in this native image: set nativeImage to true in Reknit's build plugin, or, if it"
-                + " is set, add the line " + missing.getName() + " to the resource " + FURTHER_CLASSES;
+                + " is set, add the line " + missing + " to the resource " + FURTHER_CLASSES;
     }
 
     private static @Nullable Class<?> firstUnregistered(Class<?> type) {

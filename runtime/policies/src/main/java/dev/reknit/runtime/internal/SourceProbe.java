@@ -34,8 +34,8 @@ public final class SourceProbe {
     public static final String NON_FALLBACK = "MP_Fault_Tolerance_NonFallback_Enabled";
 
     /**
-     * Whether the code runs in a GraalVM native image, or in its builder. Every application loads this class, so testing
-     * the flag loads no other.
+     * Whether the code runs in a GraalVM native image, or in its builder. Every application loads this class, so
+     * testing the flag loads no other.
      */
     public static final boolean IN_NATIVE_IMAGE =
             List.of("runtime", "buildtime").contains(System.getProperty("org.graalvm.nativeimage.imagecode", ""));

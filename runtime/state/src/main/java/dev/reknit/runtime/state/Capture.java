@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
@@ -231,6 +232,11 @@ final class Capture implements Codec.References {
     private void enqueue(Object target, Object step, CaptureLayout layout) {
         if (layout.isShared() || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))) {
             return;
+        }
+        // A JVM would copy an object that only lacks metadata, so it is neither skipped nor merely reported.
+        boolean mayLackMetadata = SourceProbe.IN_NATIVE_IMAGE && layout.refusal() != null;
+        if (mayLackMetadata && !(referrerIsOptional && Libraries.isResource(target))) {
+            ImageTypes.checkPart(target);
         }
         if (referrerIsOptional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
             return;

@@ -7,8 +7,8 @@ import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the objects whose fields a {@link NativeImage} does not show. Such an object is rejected as state. Outside the
- * state, it is assumed to refer to every part.
+ * Handles the objects whose fields a {@link NativeImage} does not show. Such an object is rejected as state. Outside
+ * the state, it is assumed to refer to every part.
  */
 final class ImageTypes {
     /** Stands for all parts in the result of a search. Like any cursor, it makes a walk cover the whole state. */

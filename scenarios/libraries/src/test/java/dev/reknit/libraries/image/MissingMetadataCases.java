@@ -1,5 +1,7 @@
 package dev.reknit.libraries.image;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.reknit.libraries.image.ImageProject.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,9 +29,10 @@ abstract class MissingMetadataCases {
         assertThat(output.out()).as(output.err()).isEqualTo("[ArithmeticException, " + UNCHANGED);
     }
 
-    @Test
-    void unregisteredClass_isRejectedBeforeItChanges() throws Exception {
-        Output output = run(image(), folder, "rollback unregistered");
+    @ParameterizedTest
+    @ValueSource(strings = {"rollback unregistered", "rollback element"})
+    void unregisteredClass_isRejectedBeforeItChanges(String arguments) throws Exception {
+        Output output = run(image(), folder, arguments);
 
         assertThat(output.out()).as(output.err()).isEqualTo("[StateCaptureException, " + UNCHANGED);
         assertThat(output.err()).contains(REMEDY);

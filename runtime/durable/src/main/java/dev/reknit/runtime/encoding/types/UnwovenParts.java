@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.Saveable;
@@ -47,6 +49,7 @@ public final class UnwovenParts {
 
     private static boolean isUnwovenApplicationClass(Class<?> type) {
         return !StateTypes.isPlatform(type)
+                && !(SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(type))
                 && type.getCanonicalName() != null
                 && !type.isInterface()
                 && !type.isRecord()
