@@ -4,6 +4,7 @@ import dev.reknit.maven.WeaveState.Outcome;
 import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.project.BuildTool;
 import dev.reknit.weaver.project.FileTrees;
+import dev.reknit.weaver.project.ImageMetadata;
 import dev.reknit.weaver.project.ProjectInputs;
 import dev.reknit.weaver.project.ProjectWeaver;
 import dev.reknit.weaver.project.WeaveFailedException;
@@ -58,6 +59,21 @@ record DirectoryPass(
                 ? overwrite(compiled, woven, settings, outcome)
                 : mirror(before.copies(), woven, settings, outcome);
         return new Result(outcome, woven.summary(outcome.classes(), written));
+    }
+
+    /** Writes the metadata of a native image for the woven classes, or deletes that of an earlier build. */
+    void updateImageMetadata(boolean isWanted) throws IOException, WeaveFailedException {
+        Map<String, byte[]> files =
+                isWanted ? ImageMetadata.generate(FileTrees.classes(directories.to()), inputs) : Map.of();
+        for (String each : ImageMetadata.FILES) {
+            Path target = directories.to().resolve(each);
+            byte[] content = files.get(each);
+            if (content == null) {
+                Files.deleteIfExists(target);
+            } else if (!FileTrees.hasContent(target, content)) {
+                AtomicFile.write(target, content);
+            }
+        }
     }
 
     /**

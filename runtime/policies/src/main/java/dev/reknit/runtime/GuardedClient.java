@@ -3,6 +3,8 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -40,7 +42,7 @@ final class GuardedClient implements InvocationHandler {
         boolean anyPolicy = false;
         for (Method each : type.getMethods()) {
             if (!Modifier.isStatic(each.getModifiers())) {
-                Method implementation = client.getClass().getMethod(each.getName(), each.getParameterTypes());
+                Method implementation = implementation(client, each);
                 anyPolicy |= Declared.of(each, type).hasPolicies();
                 targets.put(each, target(type, each, implementation));
             }
@@ -55,6 +57,9 @@ final class GuardedClient implements InvocationHandler {
         if (!type.isInterface()) {
             throw new IllegalArgumentException(type.getName() + " is not an interface; wrap its calls in Guard.call");
         }
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+            NativeImage.require(type);
+        }
         if (Proxy.isProxyClass(client.getClass()) && Proxy.getInvocationHandler(client) instanceof GuardedClient) {
             return client;
         }
@@ -67,11 +72,14 @@ final class GuardedClient implements InvocationHandler {
         }
     }
 
-    private Target target(Class<?> type, Method method, Method implementation) throws IllegalAccessException {
+    private Target target(Class<?> type, Method method, @Nullable Method implementation) throws IllegalAccessException {
         Class<?> owner = method.getDeclaringClass();
         boolean generated = Proxy.isProxyClass(client.getClass());
-        boolean runsDefault = method.isDefault() && (generated || implementation.isDefault()) && isOpen(owner);
-        boolean woven = Declared.of(runsDefault ? method : implementation).isWoven();
+        boolean runsDefault = method.isDefault()
+                && (generated || (implementation != null && implementation.isDefault()))
+                && isOpen(owner);
+        Method running = runsDefault ? method : implementation;
+        boolean woven = running != null && Declared.of(running).isWoven();
         MethodGuard guard = null;
         if (!woven && Declared.of(method, type).hasPolicies()) {
             guard = MethodGuard.of(
@@ -87,6 +95,15 @@ final class GuardedClient implements InvocationHandler {
                 method,
                 guard,
                 runsDefault ? lookup(owner).unreflectSpecial(method, owner).asFixedArity() : null);
+    }
+
+    /** Returns null if a native image hides the method, as it does in a lambda, a proxy or the class of a library. */
+    private static @Nullable Method implementation(Object client, Method method) {
+        try {
+            return client.getClass().getMethod(method.getName(), method.getParameterTypes());
+        } catch (NoSuchMethodException unregistered) {
+            return null;
+        }
     }
 
     private static boolean isOpen(Class<?> type) {

@@ -12,7 +12,9 @@ import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -110,6 +112,10 @@ public final class GuardedMethod implements Guarded {
         }
         if (found == null) {
             found = findRelocated(owner.getDeclaredMethods(), name, descriptor);
+        }
+        // A container registers the methods of its unwoven beans itself.
+        if (SourceProbe.IN_NATIVE_IMAGE && (found == null || Declared.of(found).isWoven())) {
+            NativeImage.require(owner);
         }
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);

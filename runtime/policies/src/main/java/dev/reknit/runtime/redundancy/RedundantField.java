@@ -4,6 +4,8 @@ import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -83,6 +85,9 @@ public final class RedundantField {
             } catch (Throwable impossible) {
                 // Fall back to a JDK proxy, which behaves the same but is slower.
             }
+        }
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+            NativeImage.require(lookup.lookupClass());
         }
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
     }

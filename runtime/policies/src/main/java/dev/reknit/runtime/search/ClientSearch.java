@@ -1,6 +1,8 @@
 package dev.reknit.runtime.search;
 
 import dev.reknit.runtime.client.Getter;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -49,6 +51,9 @@ final class ClientSearch {
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Object> toVisit = new ArrayList<>();
 
+    /** Whether a native image has hidden the fields of an object, which may lead to any client. */
+    private boolean isIncomplete;
+
     private ClientSearch() {}
 
     /** Starts a search at the receiver, the arguments, and the static fields that the code reads. */
@@ -77,7 +82,7 @@ final class ClientSearch {
                 found = true;
             }
         }
-        return found;
+        return found && !isIncomplete;
     }
 
     /**
@@ -92,6 +97,9 @@ final class ClientSearch {
             // equally near, so the first two levels are always searched.
             if (found && depth > 1) {
                 break;
+            }
+            if (isIncomplete) {
+                return false;
             }
             List<Object> level = List.copyOf(toVisit);
             toVisit.clear();
@@ -129,6 +137,7 @@ final class ClientSearch {
                 // A lambda uses the static fields of its class without capturing them.
                 addFields(object.getClass().getNestHost(), null);
             }
+            isIncomplete |= SourceProbe.IN_NATIVE_IMAGE && NativeImage.hidesFields(object.getClass());
             addFields(object.getClass(), object);
         }
     }

@@ -5,6 +5,8 @@ import static dev.reknit.runtime.state.ThreadTraits.MAX_OPERANDS;
 import static dev.reknit.runtime.state.ThreadTraits.MAX_SEARCH_WORK;
 
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -187,6 +189,10 @@ final class AliasSearch {
     private void follow(Object object, Consumer<@Nullable Object> edges) {
         try {
             Class<?> type = object instanceof Class<?> named ? named : object.getClass();
+            hasSkipped |= SourceProbe.IN_NATIVE_IMAGE
+                    && !ThreadTraits.hasUseBarriers(type)
+                    && NativeImage.hidesFields(type)
+                    && CapturableTypes.isData(type);
             if (object == type || !(TypeRules.isJdk(type) || type.isArray())) {
                 followFields(object == type ? null : object, type, edges);
             }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -135,6 +136,7 @@ final class KeptParts {
     static boolean mayBeIn(Object holder) {
         return holder instanceof Class
                 || holder instanceof Proxy
+                || isUnreadable(holder.getClass())
                 || !REFERENCES.get(holder.getClass()).ofInstances().isEmpty();
     }
 
@@ -143,6 +145,9 @@ final class KeptParts {
      * their methods have barriers.
      */
     static List<Object> in(Object holder, List<StateParts> states) {
+        if (isUnreadable(holder instanceof Class<?> type ? type : holder.getClass())) {
+            return List.of(ImageTypes.ANY_PART);
+        }
         KeptParts search = new KeptParts(states);
         if (holder instanceof Class<?> type) {
             search.queueFields(REFERENCES.get(type).ofClass(), null);
@@ -168,11 +173,17 @@ final class KeptParts {
         if (isPart) {
             parts.add(storage);
         }
-        if (references.kind() == Kind.UNWOVEN) {
+        if (isUnreadable(object.getClass())) {
+            parts.add(ImageTypes.ANY_PART);
+        } else if (references.kind() == Kind.UNWOVEN) {
             queueFields(references.ofInstances(), object);
         } else if (budget > 0 && (references.kind() == Kind.OF_JDK || shouldEnter(object, isPart))) {
             queueContents(storage);
         }
+    }
+
+    private static boolean isUnreadable(Class<?> type) {
+        return SourceProbe.IN_NATIVE_IMAGE && ImageTypes.isUnreadable(type);
     }
 
     /** The search enters neither a durable object, nor an object that belongs to another state. */

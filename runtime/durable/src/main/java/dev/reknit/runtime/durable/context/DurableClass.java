@@ -8,6 +8,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.JournaledMethods;
 import dev.reknit.runtime.store.Stores;
@@ -87,6 +89,9 @@ public record DurableClass(
     public static DurableClass of(
             MethodHandles.Lookup lookup, String classes, UnaryOperator<JournaledMethods> withBuiltIn) {
         Class<?> type = lookup.lookupClass();
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+            NativeImage.require(type);
+        }
         Checkpointed annotation = type.getAnnotation(Checkpointed.class);
         if (annotation == null) {
             throw new IllegalStateException(type.getName() + " is not annotated with @Checkpointed");

@@ -9,6 +9,8 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.Ephemerals;
 import java.util.Comparator;
@@ -50,6 +52,10 @@ public final class Serializers {
         if (type == UnknownObject.class) {
             return UnknownSerializer.ANY;
         }
+        String refusal = SourceProbe.IN_NATIVE_IMAGE ? refusalInImage(type) : null;
+        if (refusal != null) {
+            return new RefusedSerializer(type, refusal);
+        }
         if (type.isArray()) {
             return ArraySerializer.of(type);
         }
@@ -79,6 +85,20 @@ public final class Serializers {
         boolean isLibrary =
                 !type.isInterface() && CapturableTypes.hasLibraryState(type) && RefusedSerializer.reason(type) == null;
         return isLibrary ? LibraryTypes.serializer(type) : new RefusedSerializer(type, reason(type));
+    }
+
+    /** Returns why a native image could not save or recover the objects of a class; null if it has their metadata. */
+    private static @Nullable String refusalInImage(Class<?> type) {
+        Class<?> element = type;
+        while (element.isArray()) {
+            element = element.getComponentType();
+        }
+        if (type.isArray() || type.isEnum()) {
+            return element.isPrimitive() ? null : NativeImage.refusalByName(element);
+        }
+        boolean isInspected =
+                !Enum.class.isAssignableFrom(type) && CapturableTypes.isData(type) && Codecs.of(type) == null;
+        return isInspected ? NativeImage.refusal(GeneratedClasses.bean(type)) : null;
     }
 
     /**
