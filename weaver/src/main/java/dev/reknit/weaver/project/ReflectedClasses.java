@@ -96,7 +96,8 @@ final class ReflectedClasses {
             if (raw(each).hasTextBeginning(STATE_MARKS)) {
                 pending.add(each);
                 raw(each).methods().stream()
-                        .filter(call -> call.name().equals("<init>") && !call.owner().startsWith(RUNTIME))
+                        .filter(call ->
+                                call.name().equals("<init>") && !call.owner().startsWith(RUNTIME))
                         .forEach(call -> pending.add(call.owner()));
                 index.find(each).orElseThrow().methods().stream()
                         .filter(method -> !method.isInitializer())

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
@@ -29,6 +27,8 @@ import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.internal.NativeImage;
-import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.Saveable;
@@ -10,6 +8,8 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.stored.Refusal;
+import dev.reknit.runtime.internal.NativeImage;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Arrays;
