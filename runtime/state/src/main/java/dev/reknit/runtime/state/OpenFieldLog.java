@@ -18,6 +18,7 @@ public final class OpenFieldLog {
         if (object instanceof Marked marked && !Births.logs(marked, log)) {
             return;
         }
+        log.touches().touchNewEntity(object);
         reading(object, object, log); // Copies the object itself, if it has a mark.
         log.touches().touchUnlocked(object, /* unwraps= */ false); // An unwoven part has no mark.
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,12 @@ public interface Residence {
     @Internal
     default void returned(Object result) {}
 
+    /** Returns whether an object is not in the state, but has a class that the state can hold. */
+    @Internal
+    default boolean mayAdd(Object entity) {
+        return false;
+    }
+
     /** Saves the object's transient fields, and returns the task by which a rollback restores them; null if none. */
     @Internal
     default @Nullable Runnable captureCaches() {
@@ -118,6 +125,14 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         @Internal
         default void beforeCommit(UndoLog log, int from) {}
+
+        /**
+         * Commits a call that is not atomic, while its outermost scope is still open.
+         *
+         * @param rollBack receives the failure before it is thrown, if it is certain that nothing was stored
+         */
+        @Internal
+        default void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {}
 
         /**
          * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.

@@ -106,6 +106,7 @@ final class Touches {
         }
         LogScope scope = innermostScope();
         touchUnlocked(object, /* unwraps= */ depth == Depth.ALL);
+        touchNewEntity(object);
         // A library object is saved together with the untracked objects inside it, so they are copied with it.
         boolean withInternals =
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
@@ -235,6 +236,32 @@ final class Touches {
                         .findFirst())
                 .map(each -> each.toStackTraceElement().toString().replace("reknit$scoped$", ""))
                 .orElse("an unknown place");
+    }
+
+    /**
+     * Copies an untracked object that a call may add to its shared receiver, such as a new order of an unwoven class. It
+     * is a part once a record has it, so a failed commit restores it. If the order kept its id, a repetition could replace
+     * another order.
+     */
+    void touchNewEntity(@Nullable Object object) {
+        LogScope scope = innermostScope();
+        Object self = log.completion == null || scope.isInReadOnly ? null : scope.receiver();
+        Residence owner = self != null && CopyRules.isCopied(object)
+                ? InstanceLock.of(self).residence()
+                : null;
+        if (owner == null || object == null || scope.hasTouched(object) || !owner.mayAdd(object)) {
+            return;
+        }
+        PartWalk.Visitor copy = (part, layout, certain) -> {
+            if (!scope.hasCopied(part)
+                    && Keeper.of(part) == null
+                    && PartOwners.unlocked(part).isEmpty()) {
+                scope.touches().add(part, layout.forWalk(part), /* certain= */ false);
+            }
+        };
+        refreshLockedStates();
+        Depth depth = Depth.OBJECT;
+        new PartWalk(lockedStates, depth, Set.of(), copy).from(object, /* isStartAPart= */ true);
     }
 
     // ---- touching the parts behind the views and services of libraries

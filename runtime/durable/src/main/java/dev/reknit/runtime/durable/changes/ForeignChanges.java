@@ -57,6 +57,8 @@ public final class ForeignChanges {
     /** The objects that each call has written since the last commit. If that fails, they may not be rolled back. */
     private final List<List<Object>> callWrites = new ArrayList<>(0);
 
+    private boolean isRolledBack;
+
     /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
 
@@ -229,19 +231,29 @@ public final class ForeignChanges {
                 table.reloaded().removeDecoded(number);
             }
         });
-        boolean hasBase = isIntact || state.object().log().last() <= committedPosition;
+        boolean hasBase = isIntact || isRolledBack() || state.object().log().last() <= committedPosition;
         LocalEdits local = new LocalEdits(
                 table,
                 state.object().types(),
                 objects,
                 patch.unfinished(),
                 this::isReported,
-                () -> hasBase ? readStored() : null,
-                isIntact);
+                () -> hasBase ? readStored(isRolledBack() ? committedPosition : Long.MAX_VALUE) : null,
+                isIntact || isRolledBack());
         if (!isIntact) {
-            local.resetWithHolders(uncommittedWrites());
+            local.afterFailure(uncommittedWrites());
         }
         return new LiveParts(table, objects, constructed, returned::replaced, local);
+    }
+
+    /** Notes that a call was not committed, and is about to be rolled back. */
+    public void rollingBack() {
+        isRolledBack = true;
+    }
+
+    /** Returns whether the state has no trace of the call whose commit has failed. */
+    public boolean isRolledBack() {
+        return isRolledBack;
     }
 
     /** Returns whether a change outside of calls is known, or is found in a part that a caller holds. */
@@ -283,8 +295,8 @@ public final class ForeignChanges {
                 || (pending.changed().isKnown() && pending.changed().has(part));
     }
 
-    /** Reads the stored state that this process has reached; null if its files are no longer available. */
-    private @Nullable StoredGraph readStored() {
+    /** Reads the stored state; null if its files are no longer available, or it is beyond a journal position. */
+    private @Nullable StoredGraph readStored(long until) {
         ObjectContext object = state.object();
         StoredGraph[] graph = {new StoredGraph()};
         EncodedRecords.Taker add = (type, bytes) -> graph[0].record(type, bytes);
@@ -295,9 +307,13 @@ public final class ForeignChanges {
             LoggedCheckpoints log =
                     new LoggedCheckpoints(source.logged(), base, () -> graph[0] = new StoredGraph(), add);
             // The records of a declined catch-up may be missing, but the parts that they have changed are known.
-            source.read(base.position(), log);
+            try {
+                source.read(base.position(), log);
+            } catch (StoreException unreadableTail) {
+                // The records of a failed commit are gone. The position shows whether any other is missing.
+            }
             long required = Math.min(committedPosition, pending.baseline().position());
-            return log.gap() == 0 && log.position() >= required ? graph[0] : null;
+            return log.gap() == 0 && log.position() >= required && log.position() <= until ? graph[0] : null;
         } catch (StoreException | StateReadException unavailable) {
             return null;
         }

@@ -301,7 +301,7 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    private ForeignChanges foreignChanges() {
+    ForeignChanges foreignChanges() {
         return foreignChanges(durable.unsaved());
     }
 
@@ -331,7 +331,7 @@ final class ObjectCopy {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
         boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
-        if (!isIntact && detachedParts != null) {
+        if (!isIntact && detachedParts != null && !foreignChanges().isRolledBack()) {
             detachedParts.failed(
                     foreignChanges().uncommittedWrites(), former.unsaved().table());
         }

@@ -3,12 +3,15 @@ package dev.reknit.runtime.durable.shared;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
@@ -17,6 +20,7 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>An atomic call may lock several rows with one statement first, which {@code reserved} notes.
  *   <li>{@code add} registers each object, once it is locked and up to date.
  *   <li>In an atomic call, the participants of the changed objects call {@code send}, and later {@code committed}.
- *   <li>When the outermost call has ended, {@link #complete} commits what no participant has sent, unless the call was
- *       rolled back. In any case it then unlocks the objects.
+ *   <li>Any other call ends with {@link #commit}, whose failure still rolls it back.
+ *   <li>When the outermost call has ended, {@link #complete} commits what has not been sent, unless the call has failed.
+ *       In any case it then unlocks the objects.
  * </ol>
  *
  * <p>Rows that were sent but not committed have failed, or have an unknown outcome, so their images are discarded.
@@ -53,6 +58,8 @@ final class SharedCall implements Residence.Completion {
     private final List<Rows> rowsByStore = new ArrayList<>(1);
     /** Whether any locked object has ever been updated from the database. Only then can a part be out of date. */
     private boolean hasUpdatedObject;
+
+    private boolean hasFailed;
 
     /**
      * An object and its condition when the call locked it: the number of writes to its image, and whether it had
@@ -180,10 +187,31 @@ final class SharedCall implements Residence.Completion {
         return rowsByStore.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
     }
 
+    /**
+     * A call that may be stored is not rolled back: its new entity would lose its id, and a repetition would add it
+     * twice. The next reload then resets the parts.
+     */
+    @Override
+    public void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {
+        try {
+            rowsByStore.forEach(Rows::commitRest);
+        } catch (Throwable failure) {
+            hasFailed = true;
+            boolean hasOwnStore =
+                    receiver != null && InstanceLock.isDurable(receiver) && MovableObject.of(receiver) == null;
+            boolean isCertain = failure instanceof RuntimeException && !(failure instanceof CommitUnknownException);
+            if (isCertain && !hasOwnStore && !rowsByStore.get(0).isCommitted) {
+                rowsByStore.forEach(Rows::rollingBack);
+                rollBack.accept(failure);
+            }
+            throw failure;
+        }
+    }
+
     @Override
     public void complete(boolean isRolledBack) {
         try {
-            if (!isRolledBack) {
+            if (!isRolledBack && !hasFailed) {
                 rowsByStore.forEach(Rows::commitRest);
             }
         } finally {
@@ -278,6 +306,13 @@ final class SharedCall implements Residence.Completion {
             CheckpointDirectory.appendResets(
                     locked.image.store(), List.of(locked.object.copy().durable().identity()));
             transaction.remove(locked.image);
+        }
+
+        /** Notes that the call is about to be rolled back, which may follow a failed commit. */
+        void rollingBack() {
+            if (isSent) {
+                objects.forEach(each -> each.object.copy().foreignChanges().rollingBack());
+            }
         }
 
         /** Notes that the unit has committed. */

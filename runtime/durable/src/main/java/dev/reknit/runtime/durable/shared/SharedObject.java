@@ -5,6 +5,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
 import dev.reknit.runtime.durable.context.MovableObject;
@@ -19,8 +20,10 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.write.ReloadedParts;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
@@ -282,6 +285,14 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void returned(Object result) {
         copy.returnedByCall(result);
+    }
+
+    @Override
+    public boolean mayAdd(Object entity) {
+        UnsavedState state = copy.durable().unsaved();
+        return (entity instanceof Marked || ReloadedParts.isUnwoven(entity))
+                && !state.table().isKnown(entity)
+                && state.object().types().isSubtypeOfAllowed(entity.getClass());
     }
 
     /** Returns whether the state may have changes that no journaled call has made, and that no record has yet. */
