@@ -9,6 +9,9 @@ public interface Bookings {
         WOVEN,
         /** Woven, with a transient field. */
         CACHING,
+
+        /** Woven, with its id in a public field. */
+        OPEN,
         UNWOVEN
     }
 
@@ -65,6 +68,9 @@ public interface Bookings {
 
     /** Runs a task in a checkpointed call on an object that is not durable. */
     Runnable checkpointed(Runnable task);
+
+    /** Returns a woven task that adds an amount. */
+    Runnable addition(Booking booking, int amount);
 
     /** Returns a task that finds a woven booking, and writes its field directly. */
     Runnable assignment(long id, int credit);

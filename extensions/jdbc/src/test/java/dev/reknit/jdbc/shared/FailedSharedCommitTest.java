@@ -28,8 +28,8 @@ class FailedSharedCommitTest extends TwoBookingNodes {
     private final boolean isAtomic;
 
     static Stream<Arguments> cases() {
-        return Stream.of("on")
-                .flatMap(mode -> Stream.of(Kind.WOVEN, Kind.UNWOVEN)
+        return Stream.of("on", "exact")
+                .flatMap(mode -> Stream.of(Kind.WOVEN, Kind.OPEN, Kind.UNWOVEN)
                         .flatMap(kind -> Stream.of(false, true).map(isAtomic -> Arguments.of(mode, kind, isAtomic))));
     }
 
@@ -91,7 +91,11 @@ class FailedSharedCommitTest extends TwoBookingNodes {
                 .hasMessageContaining("unknown");
         one.wire.setDown(false);
         payThere(1, 1);
-        save(ours);
+        if (mode.equals("exact")) {
+            assertThatThrownBy(() -> save(ours)).hasMessageContaining("outdated");
+        } else {
+            save(ours);
+        }
 
         assertCredits(101, 100, 100, 100);
     }
@@ -130,6 +134,22 @@ class FailedSharedCommitTest extends TwoBookingNodes {
         save(second);
 
         assertCredits(70, 101, 100);
+    }
+
+    @Test
+    void repeatedEditOfTheSamePart_isAppliedOnce() {
+        Booking held = here.find(1);
+        Consumer<Runnable> request = then -> {
+            Booking edited = mode.equals("exact") ? held.copy() : held;
+            edited.add(5);
+            here.saveAll(List.of(edited), then);
+        };
+        fail(request, () -> payThere(2, 1));
+
+        assertThat(here.find(1)).isSameAs(held);
+        request.accept(() -> {});
+
+        assertCredits(105, 101, 100);
     }
 
     private Booking withLazyNotes() {

@@ -71,9 +71,14 @@ abstract class TwoBookingNodes {
 
     /** Runs a task in a Spring transaction of the first application. */
     void transaction(boolean isReadOnly, boolean commits, Runnable task) {
+        transaction(TransactionTemplate.PROPAGATION_REQUIRED, isReadOnly, commits, task);
+    }
+
+    void transaction(int propagation, boolean isReadOnly, boolean commits, Runnable task) {
         one.call(() -> {
             atomic = atomic == null ? AtomicDataSource.of(one.wire) : atomic;
             TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(atomic));
+            template.setPropagationBehavior(propagation);
             template.setReadOnly(isReadOnly);
             return template.execute(status -> {
                 task.run();

@@ -44,6 +44,7 @@ public class StoredBookings implements Bookings {
         return switch (kind) {
             case WOVEN -> new WovenBooking();
             case CACHING -> new CachingBooking();
+            case OPEN -> new OpenBooking();
             case UNWOVEN -> new PlainBooking();
         };
     }
@@ -161,6 +162,12 @@ public class StoredBookings implements Bookings {
         return () -> new Service().run(task);
     }
 
+    @Override
+    @Checkpointed(readOnly = true)
+    public Runnable addition(Booking booking, int amount) {
+        return () -> booking.add(amount);
+    }
+
     static final class Service {
         private int calls;
 
@@ -228,11 +235,25 @@ public class StoredBookings implements Bookings {
         @Override
         public Booking copy() {
             WovenBooking copy = new WovenBooking();
-            copy.id = id;
+            copy.id = id();
             copy.version = version;
             copy.credit = credit;
             copy.notes = notes == null ? null : new ArrayList<>(notes);
             return copy;
+        }
+    }
+
+    public static final class OpenBooking extends WovenBooking {
+        public Long number;
+
+        @Override
+        public Long id() {
+            return number;
+        }
+
+        @Override
+        public void setId(Long id) {
+            number = id;
         }
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,29 @@ public interface Residence {
         }
     }
 
+    /**
+     * Has a check run at the writes to a keeper's tracked parts, for as long as the caller refers to it.
+     *
+     * @param check receives the part, and whether it has already changed; throws to reject the write
+     */
+    @Internal
+    static void guardWrites(Keeper keeper, BiConsumer<Object, Boolean> check) {
+        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
+        ScopeSlot.hasWriteGuards = true;
+    }
+
+    /** Returns whether the store has {@code shared = exact}. */
+    @Internal
+    default boolean isExact() {
+        return false;
+    }
+
+    /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
+    @Internal
+    default boolean locksForQuery(Class<?> resultType) {
+        return false;
+    }
+
     /** The step of the default {@link #enter} before it takes the lock. Unused if {@code enter} is overridden. */
     void awaitHandover();
 
@@ -125,6 +149,12 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         @Internal
         default void beforeCommit(UndoLog log, int from) {}
+
+        /** Returns a hash of the changes that the call has made so far to the parts of exact stores. */
+        @Internal
+        default long hashOfExactChanges(UndoLog log) {
+            return 0;
+        }
 
         /**
          * Commits a call that is not atomic, while its outermost scope is still open.

@@ -44,6 +44,9 @@ final class ScopeSlot {
      */
     static final int PATIENCE = 16;
 
+    /** Whether any state has a {@link WriteGuard}. Set before that state is published; until then, barriers skip it. */
+    static boolean hasWriteGuards;
+
     /** Marks a position that no thread has claimed. */
     private static final ScopeSlot FREE = new ScopeSlot(null);
 

@@ -241,26 +241,42 @@ final class Touches {
     /**
      * Copies an untracked object that a call may add to its shared receiver, such as a new order of an unwoven class. It
      * is a part once a record has it, so a failed commit restores it. If the order kept its id, a repetition could replace
-     * another order.
+     * another order. In an exact store, every rollback restores it.
      */
-    void touchNewEntity(@Nullable Object object) {
+    void touchNewEntity(Object object) {
         LogScope scope = innermostScope();
-        Object self = log.completion == null || scope.isInReadOnly ? null : scope.receiver();
-        Residence owner = self != null && CopyRules.isCopied(object)
-                ? InstanceLock.of(self).residence()
-                : null;
-        if (owner == null || object == null || scope.hasTouched(object) || !owner.mayAdd(object)) {
+        if (log.completion == null || scope.isInReadOnly || scope.hasTouched(object) || scope.hasCopied(object)) {
             return;
         }
-        PartWalk.Visitor copy = (part, layout, certain) -> {
-            if (!scope.hasCopied(part)
-                    && Keeper.of(part) == null
-                    && PartOwners.unlocked(part).isEmpty()) {
-                scope.touches().add(part, layout.forWalk(part), /* certain= */ false);
+        Object self = scope.receiver();
+        Residence owner = self == null ? null : InstanceLock.of(self).residence();
+        if (owner != null && (owner.isExact() || CopyRules.isCopied(object)) && owner.mayAdd(object)) {
+            copyEntity(scope, object, owner.isExact());
+        } else if (isRestoredByEnclosing(scope, object) && !isKnownPart(object)) {
+            copyEntity(scope, object, /* isCertain= */ true); // An earlier call of the transaction has added it.
+        }
+    }
+
+    private boolean isRestoredByEnclosing(LogScope scope, Object object) {
+        for (int i = 0; i < scope.depth; i++) {
+            ScopeTouches outer = log.scope(i).touches;
+            if (outer != null && outer.isCertain(object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Copies the fields of an entity. If every rollback restores it, also the untracked objects in an unwoven one. */
+    private void copyEntity(LogScope scope, Object object, boolean isCertain) {
+        PartWalk.Visitor copy = (part, layout, any) -> {
+            boolean isFree =
+                    Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty();
+            if (isFree && !scope.hasCopied(part)) {
+                scope.touches().add(part, layout.forWalk(part), isCertain);
             }
         };
-        refreshLockedStates();
-        Depth depth = Depth.OBJECT;
+        Depth depth = isCertain && !(object instanceof Marked) ? Depth.UNTRACKED : Depth.OBJECT;
         new PartWalk(lockedStates, depth, Set.of(), copy).from(object, /* isStartAPart= */ true);
     }
 

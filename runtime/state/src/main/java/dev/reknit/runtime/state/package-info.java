@@ -56,7 +56,8 @@
  *       {@code WatchedObject}, {@code WatchedSlot}, {@code WatchedViews}, {@code AliasSearch},
  *       {@code CopySeparation}, {@code Reverts}, {@code CacheCodec}.
  *   <li>Write barriers: {@code Tracked}, {@code TrackedCollection}, {@code TrackedFields}, {@code ArrayLog},
- *       {@code ArrayMarks}, {@code OpenFieldLog}, {@code StoredViews}, {@code SynchronizedViews}.
+ *       {@code ArrayMarks}, {@code OpenFieldLog}, {@code StoredViews}, {@code SynchronizedViews},
+ *       {@code WriteGuard}.
  *   <li>What is copied: {@code CopyRules}, {@code CapturableTypes}, {@code TypeRules}, {@code FollowedFields},
  *       {@code Kinds}, {@code Libraries}, {@code CaptureLayout}, {@code CaptureLayouts}, {@code LargeCopies}.
  *   <li>Copying: {@code Capture}, {@code GraphSnapshot}, {@code Saved}, {@code Unsaved}, {@code ObjectPath},

@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.shared;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
-import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
@@ -145,9 +144,13 @@ final class SharedCall implements Residence.Completion {
         return objects().anyMatch(each -> each.copy().durable().unsaved().has(part));
     }
 
+    /** Names the class of a part. A tracked collection has the name of the JDK class that it replaces. */
+    static String typeOf(Object part) {
+        return (part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass()).getName();
+    }
+
     private static RefusedCallException outdatedPart(Object part) {
-        Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
-        return new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
+        return new RefusedCallException("The call was rolled back: it has changed a " + typeOf(part)
                 + " that is no longer a part of its object, because another process has removed or replaced it."
                 + " Get the part again and repeat the call, or get it inside the method that changes it");
     }
@@ -183,6 +186,12 @@ final class SharedCall implements Residence.Completion {
         objects().forEach(each -> each.copy().rolledBack(isIdle.test(each.object())));
     }
 
+    @Override
+    public long hashOfExactChanges(UndoLog log) {
+        Stream<ExactParts> exact = objects().flatMap(each -> Stream.ofNullable(each.copy().exact));
+        return exact.mapToLong(each -> each.hashOfChanges(log)).sum();
+    }
+
     private Stream<SharedObject> objects() {
         return rowsByStore.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
     }
@@ -192,13 +201,12 @@ final class SharedCall implements Residence.Completion {
      * twice. The next reload then resets the parts.
      */
     @Override
-    public void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {
+    public void commit(@Nullable Object self, Consumer<Throwable> rollBack) {
         try {
             rowsByStore.forEach(Rows::commitRest);
         } catch (Throwable failure) {
             hasFailed = true;
-            boolean hasOwnStore =
-                    receiver != null && InstanceLock.isDurable(receiver) && MovableObject.of(receiver) == null;
+            boolean hasOwnStore = InstanceLock.isDurable(self) && objects().noneMatch(it -> it.object() == self);
             boolean isCertain = failure instanceof RuntimeException && !(failure instanceof CommitUnknownException);
             if (isCertain && !hasOwnStore && !rowsByStore.get(0).isCommitted) {
                 rowsByStore.forEach(Rows::rollingBack);
@@ -292,13 +300,14 @@ final class SharedCall implements Residence.Completion {
         /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
         private void completeRow(Locked locked) {
             SharedObject object = locked.object;
+            object.copy().ifExact(exact -> exact.beforeCommit(UndoLog.current()));
             boolean isRemoved = object.isRemovedByThisThread();
             if (isRemoved) {
                 writeRemoval(locked);
             }
             locked.image.describe(
                     isRemoved ? Set.of() : object.outboxesWithMessages(),
-                    object.copy().declarations());
+                    object.copy().foreignChanges().declarations());
         }
 
         private void writeRemoval(Locked locked) {

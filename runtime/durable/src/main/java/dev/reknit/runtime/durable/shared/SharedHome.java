@@ -37,6 +37,7 @@ import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.SharedStore.Ownership;
 import dev.reknit.runtime.store.SharedStore.Request;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.StoreView;
@@ -97,6 +98,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final ObjectAssembly assembly;
     private final String name;
     private final SharedStore store;
+    final boolean isExact;
     private final Environment environment;
     private final StoreContext.Monitoring monitoring;
     private final Map<Identity, Owned> ownedObjects = new ConcurrentHashMap<>();
@@ -150,10 +152,15 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     public SharedHome(
-            String name, SharedStore store, Environment environment, OtherStores others, ObjectAssembly assembly) {
+            StoreSettings settings,
+            SharedStore store,
+            Environment environment,
+            OtherStores others,
+            ObjectAssembly assembly) {
         this.others = others;
         this.assembly = assembly;
-        this.name = name;
+        this.name = settings.name();
+        this.isExact = settings.isExact();
         this.store = store;
         this.environment = environment;
         this.monitoring = new StoreContext.Monitoring(new StoreMeters(
