@@ -376,6 +376,8 @@ final class ObjectCopy {
                 ObjectContext closed = former.context(); // Each loss is reported, not only the first of the store.
                 closed.store().report(StoreCode.CHANGE_AFTER_CLOSE, closed, closed.whyNotReady());
                 losesChanges = false;
+            } else if (edits != null && edits.overwrites && isIntact) {
+                former.context().store().report(StoreCode.SHARED_CHANGE_OVERWRITTEN, former.context());
             }
             isPristine = !isSaved;
             wasSaved = isSaved;

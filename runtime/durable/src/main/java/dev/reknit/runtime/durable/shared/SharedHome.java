@@ -119,6 +119,9 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** The names of the classes that were checked for transient fields that are never reset. */
     private final Set<String> checkedForCaches = ConcurrentHashMap.newKeySet();
 
+    /** The names of the classes whose edits outside of calls have been logged. */
+    final Set<String> editedClasses = ConcurrentHashMap.newKeySet();
+
     private volatile boolean closed;
 
     /** An object that this process owns. This entry must not keep the object reachable. */

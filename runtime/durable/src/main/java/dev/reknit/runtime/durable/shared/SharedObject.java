@@ -12,6 +12,7 @@ import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
 import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.lifecycle.Activation;
@@ -25,6 +26,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.write.ReloadedParts;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
@@ -111,6 +113,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private volatile @Nullable DurableObject committedRecovery;
 
+    /** Counts the suspected edits since the last warning. Each costs a search, so ever fewer are examined. */
+    private long suspects;
+
     SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
         this.home = home;
         this.store = store;
@@ -168,12 +173,29 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             changes.findEdits();
             if (copy.exact != null && Residence.Completion.current() == call) { // Not for the runtime's own work.
                 copy.exact.beforeCall();
+            } else if (copy.exact == null && hasUnlogged()) {
+                changes.edits().stream().filter(changes::isCommitted).forEach(each -> reportEdit(each, changes));
             }
             SharedCall.Rows callRows = call.in(store);
             callRows.add(this, version, copy.image());
             rows = callRows;
             holder = Thread.currentThread();
             copy.beginChanges();
+        }
+    }
+
+    /** Logs the first edit of each class, and has a rollback of this thread's transaction log that the edit stays. */
+    private void reportEdit(Object part, ForeignChanges changes) {
+        ObjectContext context = copy.durable().context();
+        String type = SharedCall.typeOf(part);
+        boolean isSearched = !home.editedClasses.contains(type) && (++suspects < 8 || Long.bitCount(suspects) == 1);
+        if (isSearched && !changes.confirm(Set.of(part)).isEmpty() && home.editedClasses.add(type)) {
+            suspects = 0;
+            context.store().report(StoreCode.SHARED_EDIT_OUTSIDE_CALL, context, type);
+        }
+        if (home.editedClasses.contains(type)) {
+            Runnable report = () -> context.store().report(StoreCode.SHARED_EDIT_NOT_ROLLED_BACK, context);
+            Deciders.of(home.environment()).onRollback(report);
         }
     }
 

@@ -40,9 +40,12 @@ public final class LocalEdits {
     /** Set by {@link #afterFailure}. */
     boolean detachesAll;
 
-    // PartReuse sets these three fields.
+    // PartReuse sets these four fields.
 
     final List<Object> detached = new ArrayList<>(0);
+
+    /** Whether a caller keeps an edit that lacks a change of another process, and erases it if it is saved. */
+    public boolean overwrites;
 
     /** Whether the load resets an edited part or its holder, instead of replacing it. */
     boolean resetsPart;
