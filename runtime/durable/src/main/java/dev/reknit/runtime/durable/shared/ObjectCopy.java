@@ -91,6 +91,9 @@ final class ObjectCopy {
     /** Null until a failed call has caused a reload that replaces an edited part. */
     private @Nullable DetachedParts detachedParts;
 
+    /** The number of reloads that have kept an edit since the last commit. */
+    private int reloadsWithEdits;
+
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
 
@@ -245,6 +248,10 @@ final class ObjectCopy {
         reloadedWithoutNewFile = true; // Stays set if the reload fails.
         reload(version.open(), isIntact);
         reloadedWithoutNewFile = !noteNewestFile();
+        // An edit prevents catching up. One that no call follows, as that of a lazy getter, is therefore committed.
+        if (!foreignChanges().edits().isEmpty() && ++reloadsWithEdits % 2 == 0) {
+            extension.commitLater(() -> {});
+        }
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
@@ -530,6 +537,7 @@ final class ObjectCopy {
     /** Notes that the database has committed all writes of this process. */
     void committed() {
         foreignChanges().committed();
+        reloadsWithEdits = 0;
     }
 
     /**
