@@ -5,16 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.acme.Bookings.Booking;
 import com.acme.Bookings.Kind;
 import dev.reknit.jdbc.Instance;
-import dev.reknit.runtime.event.StoreCode;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** With {@code shared = on}, an edit that no call follows is stored nevertheless. */
 @Tag("integration")
@@ -41,5 +35,18 @@ class UnsavedEditsTest extends TwoBookingNodes {
 
         System.out.println("A read after a foreign commit allocates " + bytes[4] + " bytes");
         assertThat(bytes[4]).isLessThan(100_000);
+    }
+
+    @Test
+    void editWhileTheStoreIsDrained_isSavedByItsClose() {
+        start("on", Kind.WOVEN);
+        Booking late = here.find(2);
+        here.find(1).add(1);
+        one.wire.beforeCommit(() -> one.start(late::notes).join());
+
+        one.close();
+
+        assertThat(there.credit(1)).isEqualTo(101);
+        assertThat(there.find(2).hasNotes()).isTrue();
     }
 }

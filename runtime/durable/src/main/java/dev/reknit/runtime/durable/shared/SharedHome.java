@@ -631,6 +631,10 @@ public final class SharedHome extends StoreHome implements Viewed {
     public void drain(GracePeriod grace) {
         ownedObjects.values().forEach(each -> each.store.drain(grace));
         liveCopies().forEach(each -> grace.afterCall(each.copy().durable().context(), () -> {}));
+        saveEdits();
+    }
+
+    private void saveEdits() {
         liveCopies()
                 .map(each -> each.request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                         .handle((done, reported) -> true))
@@ -641,6 +645,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** Closes and releases all objects, after {@link #drain}. */
     @Override
     public void close() {
+        saveEdits(); // Those that were made while other stores were drained.
         closed = true;
         List<ObjectCopy> open = liveCopies().map(SharedObject::copy).toList();
         open.forEach(ObjectCopy::beginClosing);
