@@ -173,7 +173,7 @@ final class CallUses {
                 holder instanceof TrackedCollection ? holder instanceof ConcurrentMap : traits.isConcurrent();
         return isConcurrent
                 || (traits.hasCalls() && !InstanceLock.of(holder).isHeldByCurrentThread())
-                || Keeper.isForeign(holder, log);
+                || log.scopes().isForeign(holder);
     }
 
     /** Begins to watch the objects of a new snapshot, or only the woven ones and the arrays. */

@@ -49,14 +49,9 @@ public final class FieldWriters {
 
     /** Called before code that logs nothing writes a field. Throws if the object's owner forbids the write. */
     public static void assigning(@Nullable Object object) {
-        if (ScopeSlot.hasWriteGuards && object instanceof Marked part && checkWrite(part, /* isWritten= */ false)) {
+        if (ScopeSlot.hasWriteGuards && object instanceof Marked part && ScopeSlot.checkWrite(part, /* isWritten= */ false)) {
             TouchLog.writing(part, UndoLog.current()); // The method may have begun before its transaction's first call.
         }
-    }
-
-    /** As {@link WriteGuard#check}, without loading that class. Within a scope, only the check before a write counts. */
-    static boolean checkWrite(Marked object, boolean isWritten) {
-        return ScopeSlot.hasWriteGuards && (!isWritten || UndoLog.isOutside()) && WriteGuard.check(object, isWritten);
     }
 
     /** Returns whether a write that finds no log is outside of calls, and not made while a call's log is paused. */

@@ -21,14 +21,14 @@ final class ForeignWriteScan {
         log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
-                if (isWatched(object) && Keeper.isForeign(object, log)) {
+                if (isWatched(object) && log.scopes().isForeign(object)) {
                     Keeper.written((Marked) object);
                 }
             }
 
             @Override
             public void changed(Object collection, @Nullable Object key) {
-                if (isWatched(collection) && Keeper.isForeign(collection, log)) {
+                if (isWatched(collection) && log.scopes().isForeign(collection)) {
                     Keeper.written((Marked) collection, key);
                 }
             }
@@ -46,7 +46,7 @@ final class ForeignWriteScan {
         log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
-                if (Keeper.isForeign(object, log)) {
+                if (log.scopes().isForeign(object)) {
                     reports.add(() -> reportIfWatched((Marked) object));
                     keepers.add(Keeper.of(object));
                 }
@@ -54,7 +54,7 @@ final class ForeignWriteScan {
 
             @Override
             public void changed(Object collection, @Nullable Object key) {
-                if (Keeper.isForeign(collection, log)) {
+                if (log.scopes().isForeign(collection)) {
                     reports.add(() -> reportIfWatched((Marked) collection, key));
                     keepers.add(Keeper.of(collection));
                 }

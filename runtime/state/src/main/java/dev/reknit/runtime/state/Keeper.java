@@ -297,7 +297,7 @@ public abstract class Keeper {
 
     /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */
     public static void written(Marked object) {
-        FieldWriters.checkWrite(object, /* isWritten= */ true);
+        ScopeSlot.checkWrite(object, /* isWritten= */ true);
         Keeper owner;
         long mark;
         synchronized (markLock(object)) {
@@ -361,7 +361,7 @@ public abstract class Keeper {
      * this after the change: the notification may trigger a checkpoint, which would miss a later change.
      */
     public static void written(Marked collection, @Nullable Object key) {
-        FieldWriters.checkWrite(collection, /* isWritten= */ true);
+        ScopeSlot.checkWrite(collection, /* isWritten= */ true);
         Keeper keeper = isShared(collection) ? null : of(collection);
         if (keeper != null && UndoLog.isRollingBack(keeper)) {
             return;
@@ -452,7 +452,7 @@ public abstract class Keeper {
 
     private static void reportIfForeign(Marked holder, @Nullable Object part) {
         UndoLog log = UndoLog.current();
-        if (log == null || isForeign(holder, log)) {
+        if (log == null || log.scopes().isForeign(holder)) {
             met(holder, part);
         }
     }
@@ -486,18 +486,6 @@ public abstract class Keeper {
             committed(log, from);
             return List.of();
         }
-    }
-
-    /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
-    static boolean isForeign(Object object, UndoLog log) {
-        if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
-            return false;
-        }
-        if (isShared(marked)) {
-            return sharersAndOwner(marked).stream().anyMatch(each -> !log.isIn(each));
-        }
-        Keeper keeper = of(marked);
-        return keeper != null && !log.isIn(keeper);
     }
 
     // ---- sharing objects with other keepers

@@ -119,4 +119,16 @@ final class OpenScopes {
             }
         }
     }
+
+    /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
+    boolean isForeign(Object object) {
+        if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
+            return false;
+        }
+        if (Keeper.isShared(marked)) {
+            return Keeper.sharersAndOwner(marked).stream().anyMatch(each -> !log.isIn(each));
+        }
+        Keeper keeper = Keeper.of(marked);
+        return keeper != null && !log.isIn(keeper);
+    }
 }

@@ -163,4 +163,9 @@ final class ScopeSlot {
     private static int position(Thread thread) {
         return (int) thread.getId() & (COUNT - 1);
     }
+
+    /** As {@link WriteGuard#check}, without loading that class. Within a scope, only the check before a write counts. */
+    static boolean checkWrite(Marked object, boolean isWritten) {
+        return hasWriteGuards && (!isWritten || UndoLog.isOutside()) && WriteGuard.check(object, isWritten);
+    }
 }

@@ -99,7 +99,7 @@ final class TableChange {
                 && older.stamp == stamp
                 && older.hasLeft(before)
                 && now.isSame(older.before)
-                && !Keeper.isForeign(table.collection(), log)) { // Its owner may have saved the first change.
+                && !log.scopes().isForeign(table.collection())) { // Its owner may have saved the first change.
             isCancelled = true;
             older.isCancelled = true;
         }
