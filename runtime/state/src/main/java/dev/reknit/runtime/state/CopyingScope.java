@@ -95,6 +95,18 @@ abstract class CopyingScope extends Scope {
         }
     }
 
+    /** Copies the parts that enclosing scopes have used, since an exact store lets unwoven code edit them. */
+    void copyPartsInUse() {
+        for (int i = 0; ScopeSlot.hasWriteGuards && log.completion != null && i < depth; i++) {
+            CopyingScope outer = log.scope(i);
+            outer.withTouches(theirs -> theirs.all().stream()
+                    .filter(each -> each.certain && each.unlocked == null)
+                    .forEach(each -> touches()
+                            .add(each.object, PartLayout.of(each.object).forWalk(each.object), /* certain= */ true)));
+            Objects.requireNonNullElse(outer.copied, Set.of()).forEach(each -> UndoLog.reach(each, log));
+        }
+    }
+
     /** Even if the plan does not roll back arguments, one that an enclosing scope has copied counts as state. */
     private boolean needsSnapshot(Object argument, CheckpointPlan plan) {
         return plan.arguments() ? CopyRules.isCopied(argument) : isCopiedByAnyEnclosing(argument);

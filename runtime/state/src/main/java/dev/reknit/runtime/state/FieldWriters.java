@@ -49,7 +49,9 @@ public final class FieldWriters {
 
     /** Called before code that logs nothing writes a field. Throws if the object's owner forbids the write. */
     public static void assigning(@Nullable Object object) {
-        if (ScopeSlot.hasWriteGuards && object instanceof Marked part && ScopeSlot.checkWrite(part, /* isWritten= */ false)) {
+        if (ScopeSlot.hasWriteGuards
+                && object instanceof Marked part
+                && ScopeSlot.checkWrite(part, /* isWritten= */ false)) {
             TouchLog.writing(part, UndoLog.current()); // The method may have begun before its transaction's first call.
         }
     }

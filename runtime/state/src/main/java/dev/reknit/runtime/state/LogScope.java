@@ -176,6 +176,7 @@ final class LogScope extends CopyingScope {
         } finally {
             scope.opening = false;
         }
+        scope.copyPartsInUse();
     }
 
     void setJournaled() {

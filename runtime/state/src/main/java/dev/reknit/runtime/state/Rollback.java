@@ -226,7 +226,9 @@ final class Rollback {
         }
         log.invalidateStamps(); // They must not outlive the entries that were not undone.
         for (Object each : conflicts.keySet()) {
-            if (each instanceof Marked marked && Keeper.of(marked) != null && !log.scopes().isForeign(each)) {
+            if (each instanceof Marked marked
+                    && Keeper.of(marked) != null
+                    && !log.scopes().isForeign(each)) {
                 Keeper.written(marked);
             } else if (lock != null) {
                 lock.returned(each);
