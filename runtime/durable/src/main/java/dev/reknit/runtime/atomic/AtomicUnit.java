@@ -543,12 +543,12 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     @Override
-    protected void waited(long nanos) {
+    public void waited(long nanos) {
         meters.waited(nanos);
     }
 
     @Override
-    protected void waitedInVain(long nanos, FaultToleranceException refused) {
+    public void waitedInVain(long nanos, FaultToleranceException refused) {
         if (refused instanceof CheckpointDeadlockException) {
             meters.deadlock();
         } else {

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.codecs.MapCodec;
+import dev.reknit.runtime.state.codecs.Saved;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -67,7 +70,8 @@ public final class Additions {
     }
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
-    static void report(Saved<?, ?> copy, WrittenValues to) {
+    @Internal
+    public static void report(Saved<?, ?> copy, WrittenValues to) {
         if (!isPlainCollection(copy.object())) {
             return;
         }

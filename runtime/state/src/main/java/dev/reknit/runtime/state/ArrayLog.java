@@ -1,5 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.codecs.ElementsCodec;
+import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.lang.reflect.Array;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ArrayLog {
     static final Undo ELEMENT = new ElementUndo();
-    static final Undo WHOLE = new WholeUndo();
+
+    @Internal
+    public static final Undo WHOLE = new WholeUndo();
 
     /** The longest array that is compared with its copy for the replay hash. Comparing is much slower than copying. */
     private static final int MAX_COMPARED = 1 << 12;
@@ -55,7 +60,7 @@ public final class ArrayLog {
 
     /**
      * Called by an object with array fields after it has written an element. Outside of calls, it is called only on entry
-     * to such a method. Returns the object's new {@linkplain LastWrites turn}.
+     * to such a method. Returns the object's new turn.
      */
     public static long stored(Object writer, long turn, @Nullable UndoLog log) {
         return ThreadWrites.OfArray.stored(writer, turn, log);
@@ -220,7 +225,8 @@ public final class ArrayLog {
         }
     }
 
-    static boolean differs(Object array, Object before) {
+    @Internal
+    public static boolean differs(Object array, Object before) {
         return array instanceof Object[] references
                 ? !ElementsCodec.isSubsequence(references, (Object[]) before)
                 : !Objects.deepEquals(array, before);
@@ -243,7 +249,8 @@ public final class ArrayLog {
 
     // ---- arrays of any element type
 
-    static Object copyOf(Object array) {
+    @Internal
+    public static Object copyOf(Object array) {
         if (array instanceof Object[] references) {
             return references.clone();
         }
@@ -253,7 +260,8 @@ public final class ArrayLog {
         return copy;
     }
 
-    static long bitsAt(Object array, int index) {
+    @Internal
+    public static long bitsAt(Object array, int index) {
         if (array instanceof int[] ints) {
             return ints[index];
         }
@@ -279,11 +287,13 @@ public final class ArrayLog {
     }
 
     /** Returns whether an element has a value, which is given as a reference or as bits, depending on the array. */
-    static boolean holds(Object array, int index, @Nullable Object reference, long bits) {
+    @Internal
+    public static boolean holds(Object array, int index, @Nullable Object reference, long bits) {
         return array instanceof Object[] references ? references[index] == reference : bitsAt(array, index) == bits;
     }
 
-    static void set(Object array, int index, @Nullable Object reference, long bits) {
+    @Internal
+    public static void set(Object array, int index, @Nullable Object reference, long bits) {
         if (array instanceof @Nullable Object[] references) {
             references[index] = reference;
         } else if (array instanceof int[] ints) {
@@ -314,7 +324,7 @@ public final class ArrayLog {
          * each entry of an ending scope, so this is also where the array's write count passes to the enclosing scope.
          */
         @Override
-        boolean isRedundant(UndoLog log, LogScope ending) {
+        protected boolean isRedundant(UndoLog log, LogScope ending) {
             Object array = Objects.requireNonNull(log.takeReference());
             return log.arrays().handOver(array, ending.outerEpoch());
         }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Objects;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A nested scope must be able to roll back alone, so it counts from zero. An array therefore has a chain of usages,
  * the innermost first. When a nested scope succeeds, {@code handOver} runs for each of its array entries, and then
  * {@link #copyOverBudget} once. The usages of a failed scope are discarded when the array is next written.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class ArrayMarks {
+public final class ArrayMarks {
     /** An array of up to this many elements is copied at once, which is cheaper than counting. */
     private static final int SMALL = 32;
 
@@ -190,12 +193,12 @@ final class ArrayMarks {
     }
 
     /** Returns the record of the writes to an array; a blank one if none is known. */
-    ThreadWrites.OfArray writesTo(Object array) {
+    public ThreadWrites.OfArray writesTo(Object array) {
         Usage usage = usages.get(array);
         return usage == null ? log.threads.newArray() : usage.written;
     }
 
-    boolean isLogged(Object array) {
+    public boolean isLogged(Object array) {
         return usages.containsKey(array);
     }
 

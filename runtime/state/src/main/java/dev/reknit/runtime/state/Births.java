@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.births.CarriedObjects;
+import dev.reknit.runtime.state.births.TransientFields;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -94,7 +96,8 @@ public final class Births {
     }
 
     /** Like {@link #isTemporary(Marked, UndoLog)}, for any object and the birth that the call has recorded. */
-    boolean isTemporary(@Nullable Object object, long birth) {
+    @Internal
+    public boolean isTemporary(@Nullable Object object, long birth) {
         return isBornSince(log.scopeEpoch(), birth)
                 && object instanceof Marked marked
                 && !isLasting(marked)
@@ -132,7 +135,8 @@ public final class Births {
     }
 
     /** A cache of {@link OpenScopes#mayBeReplayed}. */
-    boolean mayBeReplayed() {
+    @Internal
+    public boolean mayBeReplayed() {
         return refreshed().mayBeReplayed;
     }
 
@@ -172,7 +176,8 @@ public final class Births {
                 && !isCalled(object);
     }
 
-    boolean isBornSince(long epoch, long birth) {
+    @Internal
+    public boolean isBornSince(long epoch, long birth) {
         return birth >= BORN && log.epochs().isWithin(epoch, epochOf(birth));
     }
 

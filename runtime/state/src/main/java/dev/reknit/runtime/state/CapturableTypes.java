@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.io.ObjectStreamClass;
 import java.io.ObjectStreamField;

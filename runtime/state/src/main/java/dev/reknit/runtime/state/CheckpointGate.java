@@ -8,6 +8,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.reserve.ScopeHeadroom;
 import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,5 +1,13 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.changes.PartOwners;
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.PartLayout;
+import dev.reknit.runtime.state.codecs.SynchronizedViews;
+import dev.reknit.runtime.state.copy.Capture;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import dev.reknit.runtime.state.copy.SnapshotUndo;
+import dev.reknit.runtime.state.touches.Wrappers;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -36,19 +44,18 @@ import org.jspecify.annotations.Nullable;
  * whether an object may be one.
  */
 abstract class CopyingScope extends Scope {
-    final UndoLog log;
-    final int depth;
+    public final UndoLog log;
+    public final int depth;
 
     /** The settings of the method; null while the scope is closed. The subclass sets it, and {@code opening}. */
     @Nullable
     CheckpointPlan plan;
 
     /** Set while the scope makes the copies that precede the call. */
-    boolean opening;
+    public boolean opening;
 
     /** The objects that this scope has copied, by identity; null if there are none. */
-    @Nullable
-    Set<Object> copied;
+    public @Nullable Set<Object> copied;
 
     /** Remembers the parameters that were already searched, since a lambda gets the same ones repeatedly. */
     @Nullable
@@ -220,11 +227,11 @@ abstract class CopyingScope extends Scope {
     abstract boolean hasUseBarriers();
 
     /** Returns whether these reports count. A replay must roll back as the original call has, maybe in an earlier release. */
-    boolean reliesOnUseBarriers() {
+    public boolean reliesOnUseBarriers() {
         return hasUseBarriers() && !log.touches().isInReplayableCall();
     }
 
-    boolean hasCopied(Object object) {
+    public boolean hasCopied(Object object) {
         return copied != null && copied.contains(object);
     }
 
@@ -257,7 +264,7 @@ abstract class CopyingScope extends Scope {
     // ---- the snapshots of enclosing scopes
 
     /** Returns whether the enclosing scope has already copied every object in a snapshot. */
-    boolean enclosingScopeHasCopied(GraphSnapshot snapshot) {
+    public boolean enclosingScopeHasCopied(GraphSnapshot snapshot) {
         Set<Object> outer = log.scope(depth - 1).copied;
         return outer != null && snapshot.isWithin(outer);
     }
@@ -348,7 +355,7 @@ abstract class CopyingScope extends Scope {
      * then change those parts, and a rollback of this scope does not undo its changes. Returns whether they were
      * discarded.
      */
-    boolean discardUnchangedTouches() {
+    public boolean discardUnchangedTouches() {
         // A busy log is copying or restoring state at this moment.
         if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
             return false;

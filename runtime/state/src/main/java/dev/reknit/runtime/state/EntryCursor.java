@@ -3,10 +3,14 @@ package dev.reknit.runtime.state;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the entries of an undo log, from the newest down to a position. */
-final class EntryCursor {
+/**
+ * Iterates over the entries of an undo log, from the newest down to a position.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class EntryCursor {
     /** The position from which the log may drop the entries of repeated writes. */
-    static final int REPEATS_DROPPED_FROM = RepeatedWrites.MIN_REFERENCES;
+    public static final int REPEATS_DROPPED_FROM = RepeatedWrites.MIN_REFERENCES;
 
     private final UndoLog log;
     private final int from;
@@ -15,7 +19,7 @@ final class EntryCursor {
     private int position;
     private int firstNumber;
 
-    EntryCursor(UndoLog log, int from) {
+    public EntryCursor(UndoLog log, int from) {
         this.log = log;
         this.from = from;
         position = log.mark();
@@ -23,18 +27,18 @@ final class EntryCursor {
     }
 
     /** Returns the object that the newest entry changes, without allocating a cursor. */
-    static @Nullable Object changedByLast(UndoLog log) {
+    public static @Nullable Object changedByLast(UndoLog log) {
         Object first = log.references[EntryStack.firstReference(log.read(log.mark(), log.numbersDone()))];
         return log.takeUndo().changed(first, log.peekReference());
     }
 
     /** Returns the {@linkplain Undo#currentValue current value} at the location of the newest entry. */
-    static @Nullable Object currentValueOfLast(UndoLog log) {
+    public static @Nullable Object currentValueOfLast(UndoLog log) {
         return log.undoOfLast().currentValue(log);
     }
 
     /** Moves to the next older entry, and returns whether there is one. */
-    boolean next() {
+    public boolean next() {
         if (position <= from) {
             return false;
         }
@@ -46,16 +50,15 @@ final class EntryCursor {
     }
 
     /** Returns the position at which the entry begins. */
-    int position() {
+    public int position() {
         return position;
     }
 
-    Undo undo() {
+    public Undo undo() {
         return (Undo) Objects.requireNonNull(log.references[end - 1]);
     }
 
-    @Nullable
-    Object firstValue() {
+    public @Nullable Object firstValue() {
         return log.references[position];
     }
 
@@ -64,48 +67,45 @@ final class EntryCursor {
     }
 
     /** Returns the {@linkplain Undo#changed changed object}; null if the entry is not about state. */
-    @Nullable
-    Object changed() {
+    public @Nullable Object changed() {
         return undo().isAboutState && position < end - 1 ? undo().changed(firstValue(), lastValue()) : null;
     }
 
     /** Like {@link #changed}, but also returns the map of a key set that has not changed it so far. */
-    @Nullable
-    Object target() {
+    public @Nullable Object target() {
         return undo().commutes() && lastValue() instanceof TrackedCollection map ? map : changed();
     }
 
     /** Returns the {@linkplain Undo#location location} within that object. */
-    @Nullable
-    Object key() {
+    public @Nullable Object key() {
         int offset = undo().key;
         return offset == 0 ? select().location(log) : log.references[(offset > 0 ? position : end - 1) + offset];
     }
 
     /** Positions the log so that the entry's values can be taken. */
-    Undo select() {
+    public Undo select() {
         log.read(end, endOfNumbers);
         return log.takeUndo();
     }
 
     /** Returns the {@linkplain Births birth} of the changed object. Of the entries for fields, only the oldest shows it. */
-    long birth() {
+    public long birth() {
         if (isOfFields()) {
             return log.numbers[endOfNumbers - 2];
         }
         return target() instanceof Marked marked && marked instanceof TrackedCollection ? marked.reknit$birth() : 0;
     }
 
-    boolean isOfFields() {
+    public boolean isOfFields() {
         return undo() == FieldsUndo.FIELDS;
     }
 
     /** See {@link Undo#commutes}. */
-    boolean commutes() {
+    public boolean commutes() {
         return undo().commutes();
     }
 
-    long turn() {
+    public long turn() {
         return undo().turn(firstValue(), lastValue());
     }
 

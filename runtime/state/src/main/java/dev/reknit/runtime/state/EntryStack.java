@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.keys.TableChanges;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
@@ -50,7 +52,7 @@ abstract class EntryStack {
         }
 
         @Override
-        boolean isRedundant(UndoLog log, LogScope ending) {
+        protected boolean isRedundant(UndoLog log, LogScope ending) {
             return true;
         }
     };
@@ -77,7 +79,8 @@ abstract class EntryStack {
 
     private int numbersDone;
 
-    final TableChanges tableChanges() {
+    @Internal
+    public final TableChanges tableChanges() {
         if (tableChanges == null) {
             tableChanges = new TableChanges();
         }

@@ -4,6 +4,8 @@ import dev.reknit.StateRestoreException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.copy.RestoreFailure;
+import dev.reknit.runtime.state.reserve.HeapReserve;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.threads.Separation;
+import dev.reknit.runtime.state.threads.WriteEvidence;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +44,8 @@ public final class FieldWriters {
     /** The fields that another thread has written before a position of the log. */
     private record Earlier(int fields, int position) {}
 
-    FieldWriters(UndoLog log) {
+    @Internal
+    public FieldWriters(UndoLog log) {
         this.log = log;
     }
 
@@ -89,7 +93,8 @@ public final class FieldWriters {
         return writer != 0 && writer != thisThread();
     }
 
-    static int thisThread() {
+    @Internal
+    public static int thisThread() {
         return (int) Thread.currentThread().getId() & Integer.MAX_VALUE;
     }
 
@@ -101,14 +106,15 @@ public final class FieldWriters {
      * @param inspects whether to change nothing, which only a class with {@linkplain UseLog use barriers} can do
      * @return the object if it is older than this call, and both threads have written one of its fields; otherwise null
      */
-    @Nullable
-    Tracked undo(boolean inspects) {
+    @Internal
+    public @Nullable Tracked undo(boolean inspects) {
         restoresStamp = !inspects;
         return read(inspects);
     }
 
     /** Restores only the stamp from the entry at which the log is positioned. */
-    void restoreStamp() {
+    @Internal
+    public void restoreStamp() {
         restoresStamp = true;
         read(/* inspects= */ true);
     }
@@ -174,7 +180,8 @@ public final class FieldWriters {
         return !isInspecting && (foreign & field) == 0;
     }
 
-    void clear() {
+    @Internal
+    public void clear() {
         if (earlier != null) {
             earlier = null;
         }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.codecs.FollowedFields;
+import dev.reknit.runtime.state.codecs.TrackedFields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -101,7 +103,7 @@ final class FieldsUndo extends Undo {
 
     /** The entry is redundant if its previous stamp shows that the enclosing scope had already saved the object. */
     @Override
-    boolean isRedundant(UndoLog log, LogScope ending) {
+    protected boolean isRedundant(UndoLog log, LogScope ending) {
         return log.epochs().isWithin(ending.outerEpoch(), log.takeNumber());
     }
 

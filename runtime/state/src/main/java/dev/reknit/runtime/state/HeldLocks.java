@@ -7,6 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.UndoPoint;
+import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.lang.reflect.Field;
@@ -148,10 +149,10 @@ public abstract class HeldLocks {
     }
 
     /** Called when a call has acquired a lock after waiting for it. */
-    protected void waited(long nanos) {}
+    public void waited(long nanos) {}
 
     /** Called when a call has waited for a lock, and has not acquired it. */
-    protected void waitedInVain(long nanos, FaultToleranceException refused) {}
+    public void waitedInVain(long nanos, FaultToleranceException refused) {}
 
     // ---- acquiring locks
 
@@ -407,7 +408,8 @@ public abstract class HeldLocks {
         locks.forEach(to);
     }
 
-    final void recordWrites(UndoLog log) {
+    @Internal
+    public final void recordWrites(UndoLog log) {
         for (int i = 0; i < locks.size(); i++) {
             locks.get(i).recordWrites(log);
         }
@@ -451,7 +453,8 @@ public abstract class HeldLocks {
         hasLockTimeout = false;
     }
 
-    final long lockTimeoutNanos() {
+    @Internal
+    public final long lockTimeoutNanos() {
         return lockTimeoutNanos;
     }
 

@@ -7,6 +7,9 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.changes.PartOwners;
+import dev.reknit.runtime.state.locks.LockWait;
+import dev.reknit.runtime.state.threads.WriteHistory;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.util.Objects;
@@ -79,7 +82,7 @@ public final class InstanceLock extends ReentrantLock {
 
     /**
      * Counts the calls that have acquired this lock. A call on another object that uses a part of this one without the
-     * lock ({@link UnlockedUse}) compares the count, to notice overlapping calls. Written with the lock held.
+     * lock ({@code UnlockedUse}) compares the count, to notice overlapping calls. Written with the lock held.
      */
     private volatile int calls;
 
@@ -195,7 +198,8 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    int calls() {
+    @Internal
+    public int calls() {
         return calls;
     }
 
@@ -228,7 +232,8 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    WriteHistory history() {
+    @Internal
+    public WriteHistory history() {
         WriteHistory known = history;
         return known != null ? known : createHistory();
     }
@@ -240,7 +245,8 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Records the writes of an outermost call for the rollbacks of other threads. The caller holds the lock. */
-    void recordWrites(UndoLog log) {
+    @Internal
+    public void recordWrites(UndoLog log) {
         WriteHistory known = history;
         if (known != null) {
             known.record(log, /* from= */ 0);
@@ -412,17 +418,20 @@ public final class InstanceLock extends ReentrantLock {
      * without a limit. The time restarts with each new holder, so a thread does not fail merely because many
      * transactions queue before it. Not thread-safe.
      */
-    static final class HolderLimit {
+    @Internal
+    public static final class HolderLimit {
         private final InstanceLock lock;
         private @Nullable HeldLocks lastHolder;
         private long since;
 
-        HolderLimit(InstanceLock lock) {
+        @Internal
+        public HolderLimit(InstanceLock lock) {
             this.lock = lock;
         }
 
         /** Restarts the time if the holder has changed, and returns the nanoseconds that remain. */
-        long updateRemaining(long now) {
+        @Internal
+        public long updateRemaining(long now) {
             HeldLocks currentHolder = lock.holder();
             if (currentHolder != lastHolder) {
                 lastHolder = currentHolder;
@@ -489,8 +498,8 @@ public final class InstanceLock extends ReentrantLock {
     // ---- the owner and the holder
 
     /** Returns the thread that holds this lock, or null. */
-    @Nullable
-    Thread owner() {
+    @Internal
+    public @Nullable Thread owner() {
         return getOwner();
     }
 
@@ -509,8 +518,8 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Returns the transaction that holds this lock until it ends, or null. */
-    @Nullable
-    HeldLocks holder() {
+    @Internal
+    public @Nullable HeldLocks holder() {
         return holder;
     }
 

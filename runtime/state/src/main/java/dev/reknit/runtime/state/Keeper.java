@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.changes.Orphans;
+import dev.reknit.runtime.state.changes.Sharers;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -773,7 +775,8 @@ public abstract class Keeper {
     }
 
     /** Returns the keeper with this id, or null if that keeper is closed or not in use. */
-    static @Nullable Keeper open(long id) {
+    @Internal
+    public static @Nullable Keeper open(long id) {
         Keeper keeper = find(id);
         return keeper == null || keeper.isClosed() ? null : keeper;
     }

@@ -2,6 +2,10 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import dev.reknit.runtime.state.copy.RestoreFailure;
+import dev.reknit.runtime.state.reserve.HeapReserve;
+import dev.reknit.runtime.state.touches.Touch;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +48,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A <i>unit</i> is a transaction, and {@code log.mark()} is the position of the log's end.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class LogScope extends CopyingScope {
+public final class LogScope extends CopyingScope {
 
     // ---- the call; set when the scope opens
 
@@ -55,7 +61,7 @@ final class LogScope extends CopyingScope {
     private @Nullable InstanceLock lock;
 
     /** How many times this thread held the lock before the call. Set by the gate that has taken the lock. */
-    int heldBefore;
+    public int heldBefore;
 
     /** Whether this is the scope of a journaled call. */
     private boolean isJournaled;
@@ -64,7 +70,7 @@ final class LogScope extends CopyingScope {
     private boolean isTimed;
 
     /** Whether this scope, or an enclosing one, is that of a read-only method. */
-    boolean isInReadOnly;
+    public boolean isInReadOnly;
 
     /** The savepoint that this scope implements; null if this is the scope of a call. */
     private @Nullable ScopeSavepoint savepoint;
@@ -479,11 +485,11 @@ final class LogScope extends CopyingScope {
     }
 
     /**
-     * Rolls back; only {@link ThreadWrites#rollBack} calls this method. Undoing removes the entries, so the tasks
+     * Rolls back; only {@code ThreadWrites.rollBack} calls this method. Undoing removes the entries, so the tasks
      * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
      * and the notifications of other objects' keepers. They run once the state is restored.
      */
-    void undo(List<RestoreFailure> failures, boolean handsOver) {
+    public void undo(List<RestoreFailure> failures, boolean handsOver) {
         // First, while the entries exist: collect the touches to restore, and prepare the tasks.
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> copiedObjects = copied;
@@ -713,7 +719,7 @@ final class LogScope extends CopyingScope {
 
     /** A scope without a receiver that is not that of a static method only wraps other code, as in a joined transaction. */
     @Override
-    boolean hasUseBarriers() {
+    public boolean hasUseBarriers() {
         if (savepoint != null) {
             return log.scope(depth - 1).hasUseBarriers();
         }
@@ -727,8 +733,7 @@ final class LogScope extends CopyingScope {
     }
 
     @Override
-    @Nullable
-    Object receiver() {
+    public @Nullable Object receiver() {
         return self;
     }
 
@@ -760,7 +765,7 @@ final class LogScope extends CopyingScope {
     }
 
     /** Returns the position of the log at which this scope opened. */
-    int start() {
+    public int start() {
         return startPosition;
     }
 

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import dev.reknit.runtime.state.copy.SnapshotUndo;
+import dev.reknit.runtime.state.touches.TouchUndo;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
@@ -44,7 +47,7 @@ final class LoggedEntries {
 
     /**
      * Sums the hashes of the entries from a position on, so that their order does not matter. This single hash is that
-     * of the first journal format. It omits dropped entries, and those that only announce a {@link Touch}.
+     * of the first journal format. It omits dropped entries, and those that only announce a {@code Touch}.
      */
     long digestSince(int from) {
         long sum = 0;

@@ -4,8 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stack of one thread's running checkpointed calls and savepoints. Closed scopes are retained for reuse. */
-final class OpenScopes {
+/**
+ * The stack of one thread's running checkpointed calls and savepoints. Closed scopes are retained for reuse.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class OpenScopes {
     private final UndoLog log;
     private final List<LogScope> scopes = new ArrayList<>();
     private int depth;
@@ -40,7 +44,7 @@ final class OpenScopes {
         return scopes.get(at);
     }
 
-    LogScope innermost() {
+    public LogScope innermost() {
         return scopes.get(depth - 1);
     }
 
@@ -73,8 +77,7 @@ final class OpenScopes {
     }
 
     /** Returns the outermost scope on the object that a lock guards; null if there is none. */
-    @Nullable
-    LogScope outermostOn(InstanceLock lock) {
+    public @Nullable LogScope outermostOn(InstanceLock lock) {
         for (int i = 0; i < depth; i++) {
             if (at(i).isOn(lock)) {
                 return at(i);
@@ -99,7 +102,7 @@ final class OpenScopes {
     }
 
     /** Like {@link #mayBeReplayed()}, for this many outer scopes. */
-    boolean mayBeReplayed(int count) {
+    public boolean mayBeReplayed(int count) {
         for (int i = 0; i < count; i++) {
             CommitListener listener = at(i).listener();
             StateParts parts = listener == null ? null : listener.parts();
@@ -111,7 +114,7 @@ final class OpenScopes {
     }
 
     /** Counts a new entry as redundant in the nearest enclosing scope that has a copy of its collection. */
-    void countIfCopied(Object collection, int references) {
+    public void countIfCopied(Object collection, int references) {
         for (int i = depth - 2; i >= 0; i--) {
             if (at(i).hasCopied(collection)) {
                 at(i).redundant.savedAgain(references);
@@ -121,7 +124,7 @@ final class OpenScopes {
     }
 
     /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
-    boolean isForeign(Object object) {
+    public boolean isForeign(Object object) {
         if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
             return false;
         }

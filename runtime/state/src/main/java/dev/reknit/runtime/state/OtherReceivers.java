@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.copy.PathSearch;
 import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,13 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.codecs.ObjectPath;
+import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import dev.reknit.runtime.state.copy.PathSearch;
+import dev.reknit.runtime.state.copy.RestoreFailure;
+import dev.reknit.runtime.state.copy.Unsaved;
+import dev.reknit.runtime.state.keys.TableChanges;
+import dev.reknit.runtime.state.touches.Touch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -17,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * <i>table</i> (a hash table or tree) may be refilled while its keys still have the values of the failed call. So
  * {@link #repairTables} follows the last entry, and retries the {@code damaged} snapshots, those that had failures.
  * After {@link #end}, the scope calls {@link #runLogAgainTasks}.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class Rollback {
+public final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
-    static final int MAX_PASSES = 100;
+    public static final int MAX_PASSES = 100;
 
     private final UndoLog log;
     private List<GraphSnapshot> snapshots = List.of();
@@ -100,7 +110,7 @@ final class Rollback {
     }
 
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */
-    void conflict(Object object, @Nullable ObjectPath place) {
+    public void conflict(Object object, @Nullable ObjectPath place) {
         Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();
         conflicts.computeIfAbsent(object, any -> {
             Object receiver = log.scopes().innermost().receiver();
@@ -115,7 +125,7 @@ final class Rollback {
     }
 
     /** Restores the snapshot of the current entry. */
-    void restore(GraphSnapshot logged) {
+    public void restore(GraphSnapshot logged) {
         TableChanges tableChanges = log.tableChanges;
         GraphSnapshot whole = tableChanges == null
                         || logged.root() == null

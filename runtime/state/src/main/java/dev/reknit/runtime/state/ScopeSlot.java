@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * the thread has no log. The thread sets it before it opens a scope. Another thread may start sharing the flag at any
  * time, so it is set and cleared atomically. To spare each call that cost, the flag is not cleared when a scope ends,
  * but after several consecutive lookups that found no log.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class ScopeSlot {
+public final class ScopeSlot {
     private static final int COUNT = 1 << 10;
     private static final ScopeSlot[] ALL = new ScopeSlot[COUNT];
     private static final VarHandle POSITION = MethodHandles.arrayElementVarHandle(ScopeSlot[].class);
@@ -151,7 +153,7 @@ final class ScopeSlot {
     }
 
     /** Returns another thread's log; null if that thread is in no scope, or shares its table position. */
-    static @Nullable UndoLog of(Thread thread) {
+    public static @Nullable UndoLog of(Thread thread) {
         ScopeSlot slot = (ScopeSlot) POSITION.getVolatile(ALL, position(thread));
         return slot.thread == thread ? slot.active : null;
     }

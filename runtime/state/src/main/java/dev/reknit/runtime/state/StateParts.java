@@ -3,6 +3,9 @@ package dev.reknit.runtime.state;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.changes.PartOwners;
+import dev.reknit.runtime.state.changes.UnlockedUse;
+import dev.reknit.runtime.state.touches.PartWalk;
 import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -60,7 +63,8 @@ public abstract class StateParts {
     private volatile @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
-    enum Membership {
+    @Internal
+    public enum Membership {
         OUTSIDE,
         UNKNOWN,
         PART
@@ -81,10 +85,10 @@ public abstract class StateParts {
     // ---- supplied by the subclass
 
     /** The durable object; null if it was collected. */
-    protected abstract @Nullable Object root();
+    public abstract @Nullable Object root();
 
     /** Whether an object is known to be a part without a search. */
-    protected abstract boolean isKnown(Object object);
+    public abstract boolean isKnown(Object object);
 
     /** Returns whether the state may have parts that are not known without a search. */
     protected abstract boolean mayHaveUnknown();
@@ -101,7 +105,7 @@ public abstract class StateParts {
     }
 
     /** Returns the objects that a JDK wrapper, such as a synchronized list, wraps. */
-    protected abstract List<Object> wrappedBy(Object wrapper);
+    public abstract List<Object> wrappedBy(Object wrapper);
 
     /** An estimate of the number of parts. */
     protected abstract long size();
@@ -111,7 +115,7 @@ public abstract class StateParts {
 
     /** Returns whether a thread does the store's work, and makes no calls. */
     @Internal
-    protected boolean isBackground(Thread thread) {
+    public boolean isBackground(Thread thread) {
         return false;
     }
 
@@ -125,7 +129,8 @@ public abstract class StateParts {
     // ---- membership
 
     /** Whether an object is known to be a part of any of several states. */
-    static boolean isKnown(List<StateParts> owners, Object object) {
+    @Internal
+    public static boolean isKnown(List<StateParts> owners, Object object) {
         for (int i = 0; i < owners.size(); i++) {
             if (owners.get(i).isKnown(object)) {
                 return true;
@@ -135,7 +140,8 @@ public abstract class StateParts {
     }
 
     /** Returns the most certain membership that an object has in any of several states. */
-    static Membership membership(List<StateParts> owners, Object object) {
+    @Internal
+    public static Membership membership(List<StateParts> owners, Object object) {
         Membership best = Membership.OUTSIDE;
         for (int i = 0; i < owners.size() && best != Membership.PART; i++) {
             Membership each = owners.get(i).membership(object);
@@ -277,7 +283,8 @@ public abstract class StateParts {
     }
 
     /** Returns the map of the parts in use without the lock, and creates it on first use. Any thread may call this. */
-    final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
+    @Internal
+    public final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
         if (unlockedUsers == null) {
             hasUnlockedUses = true;
             unlockedUsers = new IdentityHashMap<>(2);

@@ -1,6 +1,12 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.touches.Closures;
+import dev.reknit.runtime.state.touches.PartWalk;
+import dev.reknit.runtime.state.touches.StoredViews;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.Map;
@@ -139,7 +145,8 @@ public final class TouchLog {
     }
 
     /** Whether the code of a class, or of an object's class, has these barriers. */
-    static boolean hasBarriers(Object callee) {
+    @Internal
+    public static boolean hasBarriers(Object callee) {
         return HAS_BARRIERS.get(callee instanceof Class<?> type ? type : callee.getClass());
     }
 

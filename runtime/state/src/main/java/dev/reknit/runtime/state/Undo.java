@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Undo {
     /** The {@linkplain #location location} of an entry that covers its whole object. */
-    static final Object WHOLE = new Object();
+    @Internal
+    public static final Object WHOLE = new Object();
 
     // These fields cache the results of the methods below, which are needed for each entry of each journaled call.
     final boolean isOfFields = isIn(Digested.FIELDS);
@@ -22,7 +23,9 @@ public abstract class Undo {
     final int key = keyAt();
     final boolean endsWithHolder = endsWithHolder();
     final boolean isAboutState = isAboutState();
-    final boolean hasCurrentValue = hasCurrentValue();
+
+    @Internal
+    public final boolean hasCurrentValue = hasCurrentValue();
 
     /**
      * Reads the entry's values from the log, in reverse order of writing, and restores them. An exception is reported
@@ -34,7 +37,8 @@ public abstract class Undo {
      * Returns whether this entry of a successfully ending scope is redundant, because the enclosing scope has an older
      * one for the same location. May read the entry's values from the log.
      */
-    boolean isRedundant(UndoLog log, LogScope ending) {
+    @Internal
+    protected boolean isRedundant(UndoLog log, LogScope ending) {
         return false;
     }
 
@@ -136,14 +140,15 @@ public abstract class Undo {
         throw new UnsupportedOperationException();
     }
 
-    /** Returns the {@linkplain LastWrites turn} of the entry's collection, given the arguments of {@link #changed}. */
+    /** Returns the turn of the entry's collection, given the arguments of {@link #changed}. */
     @Internal
     protected long turn(@Nullable Object first, @Nullable Object last) {
         throw new UnsupportedOperationException();
     }
 
     /** What {@link #currentValue} returns in place of a value. */
-    enum Placeholder {
+    @Internal
+    public enum Placeholder {
         UNCHANGED,
         REMOVED,
         STILL_ABSENT

@@ -2,6 +2,11 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Unloading;
+import dev.reknit.runtime.state.copy.Capture;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import dev.reknit.runtime.state.copy.RestoreFailure;
+import dev.reknit.runtime.state.threads.ThreadWrites;
+import dev.reknit.runtime.state.touches.Touch;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -141,8 +146,12 @@ public final class UndoLog extends EntryStack {
     private final ArrayMarks arrays = new ArrayMarks(this);
     private final Touches touches = new Touches(this);
     final FailedRollback failedRollback = new FailedRollback(this);
-    final Births births = new Births(this);
-    final ThreadWrites threads = ThreadWrites.of(this);
+
+    @Internal
+    public final Births births = new Births(this);
+
+    @Internal
+    public final ThreadWrites threads = ThreadWrites.of(this);
 
     private UndoLog(ScopeSlot slot) {
         this.slot = slot;
@@ -368,7 +377,8 @@ public final class UndoLog extends EntryStack {
     }
 
     /** The epoch of the innermost scope. */
-    long scopeEpoch() {
+    @Internal
+    public long scopeEpoch() {
         return epoch;
     }
 
@@ -710,7 +720,8 @@ public final class UndoLog extends EntryStack {
     }
 
     /** An open scope; 0 is the outermost. */
-    LogScope scope(int at) {
+    @Internal
+    public LogScope scope(int at) {
         return scopes.at(at);
     }
 
@@ -759,7 +770,8 @@ public final class UndoLog extends EntryStack {
 
     // ---- components
 
-    OpenScopes scopes() {
+    @Internal
+    public OpenScopes scopes() {
         return scopes;
     }
 
@@ -767,7 +779,8 @@ public final class UndoLog extends EntryStack {
         return epochs;
     }
 
-    Rollback rollback() {
+    @Internal
+    public Rollback rollback() {
         return rollback;
     }
 
@@ -775,7 +788,8 @@ public final class UndoLog extends EntryStack {
         return interim;
     }
 
-    ArrayMarks arrays() {
+    @Internal
+    public ArrayMarks arrays() {
         return arrays;
     }
 

@@ -2,12 +2,16 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.keys.KeyedTable;
+import dev.reknit.runtime.state.keys.TableLog;
+import dev.reknit.runtime.state.threads.LastWrites;
+import dev.reknit.runtime.state.threads.Separation;
+import dev.reknit.runtime.state.threads.WriteEvidence;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The <i>use barriers</i>, by which woven code reports the objects that it lets other code write, and the locks that it
- * takes. They separate the writes of a call from those of other threads; see {@link CallUses} and {@link LockSections}.
+ * takes. They separate the writes of a call from those of other threads; see {@code CallUses} and {@code LockSections}.
  * Each takes the thread's log, and does nothing if that is null. In source form:
  *
  * <pre>{@code

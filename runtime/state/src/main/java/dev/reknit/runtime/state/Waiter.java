@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.locks.LockOwner;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +51,8 @@ public final class Waiter implements AutoCloseable {
     }
 
     /** Registers a rollback, which goes on without the lock if it finds a deadlock. */
-    static Waiter ofRollback(Supplier<@Nullable Thread> awaited) {
+    @Internal
+    public static Waiter ofRollback(Supplier<@Nullable Thread> awaited) {
         return register(new Waiter(awaited, () -> "waits to roll back a nested call", /* givesWay= */ true));
     }
 
@@ -73,7 +76,8 @@ public final class Waiter implements AutoCloseable {
     }
 
     /** Describes the threads on a stable cycle, from the awaited thread back to this one; empty if there is none. */
-    List<String> stableCycle() {
+    @Internal
+    public List<String> stableCycle() {
         List<String> found = findCycle(/* askJvm= */ true);
         for (int i = 0; i < found.size(); i++) {
             if (!findCycle(/* askJvm= */ true).equals(found)) {
@@ -84,7 +88,8 @@ public final class Waiter implements AutoCloseable {
     }
 
     /** Describes a cycle among registered waiters only, without querying the JVM. */
-    List<String> circleOfWaiters() {
+    @Internal
+    public List<String> circleOfWaiters() {
         return findCycle(/* askJvm= */ false);
     }
 

@@ -3,6 +3,9 @@ package dev.reknit.runtime.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.state.CapturableTypes.Kind;
+import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.copy.CaptureLayout;
+import dev.reknit.runtime.state.copy.CaptureLayouts;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Modifier;
 import java.util.List;

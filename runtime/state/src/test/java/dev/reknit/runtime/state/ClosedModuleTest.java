@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.state.copy.Capture;
+import dev.reknit.runtime.state.copy.CaptureLayouts;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.module.Configuration;

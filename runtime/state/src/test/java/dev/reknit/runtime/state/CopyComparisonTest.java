@@ -6,6 +6,8 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashBiMap;
 import com.google.common.collect.Multimap;
 import dev.reknit.Ephemeral;
+import dev.reknit.runtime.state.verify.CopyComparison;
+import dev.reknit.runtime.state.verify.DeepCopy;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.BitSet;

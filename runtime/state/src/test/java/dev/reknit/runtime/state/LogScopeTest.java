@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.state.copy.RestoreFailure;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.HashMap;

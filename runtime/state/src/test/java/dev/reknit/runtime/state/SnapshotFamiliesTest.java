@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.nio.ByteBuffer;
 import java.util.*;
 import java.util.concurrent.*;

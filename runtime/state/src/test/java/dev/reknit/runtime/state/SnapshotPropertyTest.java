@@ -2,6 +2,8 @@ package dev.reknit.runtime.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import dev.reknit.runtime.state.copy.RestoreFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.copy.Capture;
+import dev.reknit.runtime.state.copy.CaptureLayouts;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.lang.invoke.MethodHandles;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -55,7 +55,7 @@ final class DurableParts extends StateParts {
     }
 
     @Override
-    protected boolean isBackground(Thread thread) {
+    public boolean isBackground(Thread thread) {
         return thread instanceof IoThread;
     }
 
@@ -67,13 +67,13 @@ final class DurableParts extends StateParts {
 
     /** Returns the application's object; null if it was garbage collected. */
     @Override
-    protected @Nullable Object root() {
+    public @Nullable Object root() {
         return binding.object().object();
     }
 
     /** Returns whether an object is known to be a part, by its mark or its number, without a search of the state. */
     @Override
-    protected boolean isKnown(Object object) {
+    public boolean isKnown(Object object) {
         return (object instanceof Marked marked && table.keeper().keeps(marked)) || table.isKnown(object);
     }
 
@@ -97,7 +97,7 @@ final class DurableParts extends StateParts {
 
     /** Returns the objects within a JDK wrapper, such as a synchronized list. */
     @Override
-    protected List<Object> wrappedBy(Object wrapper) {
+    public List<Object> wrappedBy(Object wrapper) {
         return Shown.by(wrapper);
     }
 

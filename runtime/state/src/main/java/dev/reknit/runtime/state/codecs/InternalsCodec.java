@@ -1,0 +1,88 @@
+package dev.reknit.runtime.state.codecs;
+
+import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.Marked;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the unwoven objects that the fields of a library object refer to. The store saves them together as one record,
+ * so the library object counts as changed if any of them has changed, even if its own fields have not.
+ */
+public final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
+    public static final InternalsCodec INSTANCE = new InternalsCodec();
+
+    private InternalsCodec() {}
+
+    @Override
+    public List<Saved<?, ?>> read(Object object) {
+        Walk walk = new Walk();
+        walk.add(object);
+        List<Saved<?, ?>> internals = new ArrayList<>();
+        for (Object next = walk.pending.poll(); next != null; next = walk.pending.poll()) {
+            PartLayout layout = PartLayout.of(next);
+            for (Codec<?, ?> each : layout.codecs()) {
+                // Nested library objects have this codec too. It is skipped, since this walk covers their internals.
+                Saved<?, ?> contents = each == this ? null : Saved.read(each, next, /* isPart= */ false);
+                if (contents != null) {
+                    contents.references(walk);
+                    // A container, such as a view, needs no copy; only its elements do.
+                    if (layout.role() != PartLayout.Role.CONTAINER) {
+                        internals.add(contents);
+                    }
+                }
+            }
+        }
+        return internals;
+    }
+
+    /** Returns whether all copied objects are unchanged. */
+    @Override
+    boolean holds(Object object, List<Saved<?, ?>> saved, boolean wasRestored) {
+        return !Saved.differs(saved);
+    }
+
+    @Override
+    void write(Object object, List<Saved<?, ?>> saved) {
+        saved.stream().filter(each -> !each.isUnchanged()).forEach(Saved::write);
+    }
+
+    private static final class Walk implements References {
+        private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        private final Deque<Object> pending = new ArrayDeque<>();
+
+        void add(@Nullable Object object) {
+            if (SourceProbe.IN_NATIVE_IMAGE && object != null) {
+                ImageTypes.checkPart(object);
+            }
+            if (object != null
+                    && !(object instanceof Marked)
+                    && !PartLayout.of(object).codecs().isEmpty()
+                    && seen.add(object)) {
+                pending.add(object);
+            }
+        }
+
+        @Override
+        public void field(@Nullable Object target, String name) {
+            add(target);
+        }
+
+        @Override
+        public void element(@Nullable Object target, int index) {
+            add(target);
+        }
+
+        @Override
+        public void entry(@Nullable Object key, @Nullable Object value) {
+            add(key);
+            add(value);
+        }
+    }
+}

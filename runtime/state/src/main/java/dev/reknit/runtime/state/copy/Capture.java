@@ -1,0 +1,258 @@
+package dev.reknit.runtime.state.copy;
+
+import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Tracked;
+import dev.reknit.runtime.state.codecs.Codec;
+import dev.reknit.runtime.state.codecs.FieldsCodec;
+import dev.reknit.runtime.state.codecs.ImageTypes;
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.ObjectPath;
+import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.TypeRules;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Traverses and copies everything that is reachable from a set of roots. The traversal is breadth-first, so that an
+ * error message shows a shortest path and a long list does not overflow the stack. An object that cannot be copied
+ * either fails the capture, or is recorded with its path while the rest is copied.
+ *
+ * <p>An instance is used once. The caller adds the roots, and calls {@link #finish}. That saves each queued object with
+ * the codecs of its class, which pass its references back to {@link #field}, {@link #element} and {@link #entry} to be
+ * queued in turn.
+ */
+public final class Capture implements Codec.References {
+    private static final int MAX_READS = 100;
+
+    private final CaptureLayouts layouts;
+    private final Set<Object> seen;
+    /** The objects that are queued to be saved. */
+    private final Deque<Found> pending = new ArrayDeque<>(4);
+
+    private final List<Saved<?, ?>> saved = new ArrayList<>(2);
+    private final List<Unsaved> unsaved = new ArrayList<>(0);
+    private final boolean failsIfUncapturable;
+    /** The receiver given to {@link #reached}, from which an error message searches the path; or null. */
+    private @Nullable Object reachedFrom;
+
+    /** The objects that this traversal has added to {@code seen}. They are removed again if it fails. */
+    private final List<Object> added = new ArrayList<>(2);
+
+    /** The largest collection that was saved; null if none is large. */
+    private LargeCopies.@Nullable Copy largest;
+
+    /** The number of elements in all saved collections of the JDK. */
+    private long elements;
+
+    /** Whether the root is a durable object, whose state excludes a container's beans. */
+    private boolean isRootDurable;
+
+    // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
+
+    /** The path of the referrer; null while the roots are added. */
+    private @Nullable ObjectPath referrerPath;
+
+    /**
+     * Whether the path to the references has a transient field. They are then <i>optional</i>: an object that cannot be
+     * captured is skipped.
+     */
+    private boolean referrerIsOptional;
+
+    private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}
+
+    /**
+     * Begins a traversal.
+     *
+     * @param seen the objects that are already saved; newly saved objects are added
+     * @param failsIfUncapturable whether to fail if an object cannot be captured
+     */
+    public Capture(CaptureLayouts layouts, Set<Object> seen, boolean failsIfUncapturable) {
+        this.layouts = layouts;
+        this.seen = seen;
+        this.failsIfUncapturable = failsIfUncapturable;
+    }
+
+    /** Adds the receiver as a root. Its fields are copied even if its type normally needs no copy, such as an enum. */
+    public void root(Object self) {
+        isRootDurable = InstanceLock.isDurable(self);
+        enqueue(self, self.getClass(), layouts.ofReceiver(self.getClass()));
+    }
+
+    /**
+     * Adds an object that a call has read, as if it were the receiver. A rejection names its path from the receiver.
+     */
+    public void reached(Object object, @Nullable Object receiver) {
+        reachedFrom = receiver;
+        root(object);
+    }
+
+    /** Adds an argument as a root. */
+    public void root(@Nullable Object object, String name) {
+        if (object != null) {
+            enqueue(object, name, layouts.of(object.getClass()));
+        }
+    }
+
+    /**
+     * Runs the traversal, and returns the snapshot.
+     *
+     * @throws StateCaptureException if an object cannot be captured and {@code failsIfUncapturable} is set
+     */
+    public GraphSnapshot finish() {
+        boolean completed = false;
+        try {
+            for (Found each = pending.poll(); each != null; each = pending.poll()) {
+                for (Codec<?, ?> codec : each.layout().parts()) {
+                    save(codec, each);
+                }
+            }
+            if (failsIfUncapturable && !unsaved.isEmpty()) {
+                throw new CaptureRejection(saved, layouts).of(unsaved, reachedFrom);
+            }
+            completed = true;
+            return new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
+        } finally {
+            if (!completed) {
+                added.forEach(seen::remove);
+            }
+        }
+    }
+
+    /** Reports the largest copied collection if it is large, or else the whole copy if that is. */
+    public void reportIfLarge(Site site, @Nullable Object receiver) {
+        if (largest != null) {
+            LargeCopies.report(site, largest, receiver);
+        } else if (Math.max(added.size(), elements) >= LargeCopies.LARGE) {
+            LargeCopies.report(
+                    site,
+                    LargeCopies.of(
+                            saved, receiver, (int) Math.min(Integer.MAX_VALUE, Math.max(added.size(), elements))),
+                    receiver);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private <T, S> void save(Codec<T, S> codec, Found found) {
+        T object = (T) found.object();
+        boolean isTransient = codec instanceof FieldsCodec fields && fields.isTransient();
+        if (isTransient && Libraries.isResource(object)) {
+            return;
+        }
+        S contents;
+        try {
+            contents = read(codec, object);
+        } catch (Exception | LinkageError failure) {
+            String reason = "reading " + object.getClass().getName() + " threw " + failure;
+            if (!found.optional()) {
+                unsaved.add(new Unsaved(object, found.place(), reason, failure));
+            }
+            return;
+        } catch (Error fatal) {
+            throw fatal;
+        } catch (Throwable impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        saved.add(new Saved<>(codec, object, contents, found.place()));
+
+        int size = LargeCopies.size(object);
+        // Other collections keep their elements in further objects.
+        elements += size > 0 && TypeRules.isJdk(object.getClass()) ? size : 0;
+        if (size >= LargeCopies.LARGE && size > (largest == null ? 0 : largest.elements())) {
+            largest = new LargeCopies.Copy(object, found.place(), size);
+        }
+        referrerPath = found.place();
+        referrerIsOptional = found.optional() || isTransient;
+        codec.references(contents, this);
+    }
+
+    /** Tries again if another thread changes a collection at this moment, under a lock that only its owner knows. */
+    private static <T, S> S read(Codec<T, S> codec, T object) throws Throwable {
+        for (int tries = 1; ; tries++) {
+            try {
+                return codec.read(object);
+            } catch (ConcurrentModificationException changing) {
+                if (tries == MAX_READS) {
+                    throw changing;
+                }
+                Thread.yield();
+            }
+        }
+    }
+
+    @Override
+    public void field(@Nullable Object target, String name) {
+        if (target != null) {
+            enqueue(target, name, layouts.of(target.getClass()));
+        }
+    }
+
+    // A shared object needs no copy. The next two methods test that before they allocate a step for enqueue().
+
+    @Override
+    public void element(@Nullable Object target, int index) {
+        if (target != null) {
+            CaptureLayout layout = layouts.of(target.getClass());
+            if (!layout.isShared()) {
+                enqueue(target, index, layout);
+            }
+        }
+    }
+
+    @Override
+    public void entry(@Nullable Object key, @Nullable Object value) {
+        if (key != null) {
+            CaptureLayout layout = layouts.of(key.getClass());
+            if (!layout.isShared()) {
+                enqueue(key, new ObjectPath.Key(key), layout);
+            }
+        }
+        if (value != null) {
+            CaptureLayout layout = layouts.of(value.getClass());
+            if (!layout.isShared()) {
+                enqueue(value, new ObjectPath.Value(key), layout);
+            }
+        }
+    }
+
+    /** Queues an object unless it needs no copy. {@code step} is the last step of its {@link ObjectPath}. */
+    private void enqueue(Object target, Object step, CaptureLayout layout) {
+        if (layout.isShared() || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))) {
+            return;
+        }
+        // A JVM would copy an object that only lacks metadata, so it is neither skipped nor merely reported.
+        boolean mayLackMetadata = SourceProbe.IN_NATIVE_IMAGE && layout.refusal() != null;
+        if (mayLackMetadata && !(referrerIsOptional && Libraries.isResource(target))) {
+            ImageTypes.checkPart(target);
+        }
+        if (referrerIsOptional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
+            return;
+        }
+        if (seen.add(target)) {
+            added.add(target);
+            ObjectPath at = new ObjectPath(referrerPath, step);
+            if (layout.refusal() == null) {
+                pending.add(new Found(target, at, layout, referrerIsOptional));
+            } else {
+                String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
+                unsaved.add(new Unsaved(target, at, reason, null));
+            }
+        }
+    }
+
+    /**
+     * Returns whether an object is the entry set of a JDK map. Libraries cache this view next to its map. The view need
+     * not be captured, because it is harmless that restoring the map replaces its entries.
+     */
+    private static boolean isEntrySet(Object object) {
+        return TypeRules.isJdk(object.getClass()) && object.getClass().getName().contains("EntrySet");
+    }
+}

@@ -1,0 +1,179 @@
+package dev.reknit.runtime.state.copy;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.codecs.CacheCodec;
+import dev.reknit.runtime.state.codecs.Codec;
+import dev.reknit.runtime.state.codecs.FieldsCodec;
+import dev.reknit.runtime.state.codecs.FollowedFields;
+import dev.reknit.runtime.state.codecs.ImageTypes;
+import dev.reknit.runtime.state.codecs.JdkCodecs;
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.TrackedFields;
+import dev.reknit.runtime.state.codecs.TypeRules;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Computes and caches how each class is copied for a rollback: its {@link CaptureLayout}. Fields are accessed with the
+ * rights of one woven class. Thread-safe.
+ */
+public final class CaptureLayouts {
+    private static final MethodHandles.Lookup OWN = MethodHandles.lookup();
+
+    private final MethodHandles.Lookup woven;
+    private final boolean isAtomic;
+
+    private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
+    private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
+
+    /**
+     * Creates an empty cache.
+     *
+     * @param woven the lookup of the woven class, for modules that are not open to this one
+     */
+    public CaptureLayouts(MethodHandles.Lookup woven) {
+        this(woven, /* isAtomic= */ false);
+    }
+
+    /** Creates an empty cache. An atomic call may change durable state, so it rolls back every field that is saved. */
+    public CaptureLayouts(MethodHandles.Lookup woven, boolean isAtomic) {
+        this.woven = woven;
+        this.isAtomic = isAtomic;
+    }
+
+    private static ClassValue<CaptureLayout> cache(Function<Class<?>, CaptureLayout> how) {
+        return new ClassCache<>() {
+            @Override
+            protected CaptureLayout computeValue(Class<?> type) {
+                return how.apply(type);
+            }
+        };
+    }
+
+    /** Returns the layout for an object that the traversal has reached. */
+    public CaptureLayout of(Class<?> type) {
+        return reachedLayouts.get(type);
+    }
+
+    /**
+     * Returns the layout for the receiver of a call, whose fields are copied even if its type normally needs no copy.
+     */
+    CaptureLayout ofReceiver(Class<?> type) {
+        return receiverLayouts.get(type);
+    }
+
+    private CaptureLayout layoutByRules(Class<?> type) {
+        if (type.isArray()) {
+            return new CaptureLayout(List.of(JdkCodecs.array(type)), null);
+        }
+        // Neither is copied: an enum constant is global state, like a static field, and a hidden class is a lambda.
+        if (Enum.class.isAssignableFrom(type) || type.isHidden()) {
+            return CaptureLayout.SHARED;
+        }
+        if (TrackedCollection.class.isAssignableFrom(type)) {
+            return CaptureLayout.SHARED;
+        }
+        TypeRules.Rule rule = TypeRules.find(type);
+        if (rule == null) {
+            return ofReceiver(type); // Without a rule, it is copied field by field, as a receiver is.
+        }
+        return switch (rule.kind()) {
+            case SHARED, UNKNOWN -> CaptureLayout.SHARED;
+            case REFUSED -> CaptureLayout.refused(rule.reason());
+            case CAPTURED -> new CaptureLayout(List.of(rule.codec()), null);
+        };
+    }
+
+    /** Returns the layout of an application class: its fields, and the contents of the JDK class that it extends. */
+    private CaptureLayout layoutOfFields(Class<?> type) {
+        String refusal = SourceProbe.IN_NATIVE_IMAGE ? ImageTypes.refusal(type) : null;
+        if (refusal != null) {
+            return CaptureLayout.refused(refusal);
+        }
+        try {
+            return CacheCodec.covers(type) ? new CaptureLayout(List.of(new CacheCodec()), null) : collectCodecs(type);
+        } catch (LinkageError missing) {
+            return CaptureLayout.refused("whose fields cannot be read: " + missing);
+        }
+    }
+
+    /**
+     * Collects the codecs for each class of the hierarchy, from the type up to its first JDK superclass, whose layout
+     * is added last. Fields that woven code logs need no copy, unless an unwoven subclass could write them without a
+     * barrier.
+     */
+    private CaptureLayout collectCodecs(Class<?> type) {
+        List<Codec<?, ?>> codecs = new ArrayList<>();
+        Class<?> each = type;
+        boolean hasUnwovenSubclass = false;
+        for (; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
+            TrackedFields logged = TrackedFields.of(each);
+            boolean isExtendedByUnwoven = hasUnwovenSubclass; // A final copy, for the lambda.
+            List<Field> fields = Arrays.stream(each.getDeclaredFields())
+                    .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
+                    .toList();
+            hasUnwovenSubclass |= !logged.woven();
+            List<Field> transients = Arrays.stream(each.getDeclaredFields())
+                    .filter(field -> isTransientDataOfLibrary(field, type))
+                    .toList();
+            try {
+                if (!fields.isEmpty()) {
+                    codecs.add(FieldsCodec.of(lookupIn(each), fields, /* isTransient= */ false));
+                }
+                if (!transients.isEmpty()) {
+                    codecs.add(FieldsCodec.of(lookupIn(each), transients, /* isTransient= */ true));
+                }
+            } catch (IllegalAccessException closed) {
+                return CaptureLayout.refused(closedTo(each));
+            }
+        }
+        Class<?> jdkClass = each;
+        if (jdkClass != null) {
+            CaptureLayout base = of(jdkClass);
+            if (base.refusal() != null) {
+                return jdkClass == type
+                        ? base
+                        : CaptureLayout.refused("a " + jdkClass.getName() + ", " + base.refusal());
+            }
+            codecs.addAll(base.parts());
+        }
+        return new CaptureLayout(List.copyOf(codecs), null);
+    }
+
+    /**
+     * Returns whether a field is no state by its declaration, but is in an object of this type, because a library may
+     * keep data in transient fields. A class that was compiled with the application is no library here.
+     */
+    private boolean isTransientDataOfLibrary(Field field, Class<?> type) {
+        return !FollowedFields.isState(field)
+                && FollowedFields.isStateOf(type, field)
+                && !Libraries.isCompiledWith(
+                        field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic);
+    }
+
+    /** Returns whether the user can annotate the fields of a class. */
+    boolean isOfApplication(Class<?> type) {
+        return !Libraries.isLibrary(type)
+                || Libraries.isCompiledWith(type, woven.lookupClass(), /* byPackage= */ false);
+    }
+
+    private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
+        OpenPackages.share(type);
+        try {
+            return MethodHandles.privateLookupIn(type, OWN);
+        } catch (IllegalAccessException closed) {
+            return MethodHandles.privateLookupIn(type, woven);
+        }
+    }
+
+    private static String closedTo(Class<?> type) {
+        return "whose package is not open; " + OpenPackages.cure(type);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.reknit.runtime.state.keys;
+
+import dev.reknit.runtime.state.codecs.MapCodec;
+import dev.reknit.runtime.state.codecs.Saved;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a map or set in their order, on which a rollback undoes {@link TableChange}s while the table itself
+ * cannot find its keys. Keys are compared by identity. A key that was changed and added again occurs twice; its value
+ * and its neighbours then tell the entries apart.
+ */
+final class TableDraft {
+    private final Saved<?, ?> source;
+    private final Map<@Nullable Object, @Nullable Entry> byKey = new IdentityHashMap<>();
+
+    /** Precedes the first entry, and follows the last. */
+    private final Entry end = new Entry(KeyPlace.NONE, null);
+
+    private int size;
+
+    private static final class Entry {
+        final @Nullable Object key;
+        final @Nullable Object value;
+        Entry previous = this;
+        Entry next = this;
+
+        /** Another entry with the same key object. */
+        @Nullable
+        Entry twin;
+
+        Entry(@Nullable Object key, @Nullable Object value) {
+            this.key = key;
+            this.value = value;
+        }
+    }
+
+    TableDraft(Saved<?, ?> source) {
+        this.source = source;
+        @Nullable Object[] keys = keysOf(source);
+        for (int i = 0; i < keys.length; i++) {
+            link(new Entry(keys[i], source.contents() instanceof MapCodec.Entries map ? map.values()[i] : null), end);
+        }
+    }
+
+    static @Nullable Object[] keysOf(Saved<?, ?> copy) {
+        return copy.contents() instanceof MapCodec.Entries map ? map.keys() : (Object[]) copy.contents();
+    }
+
+    int size() {
+        return size;
+    }
+
+    void insert(KeyPlace place) {
+        Entry successor = end;
+        for (Entry each = byKey.get(place.next()); each != null; each = each.twin) {
+            successor = successor == end || each.previous.key == place.previous() ? each : successor;
+        }
+        link(new Entry(place.key(), place.value()), successor);
+    }
+
+    private void link(Entry entry, Entry successor) {
+        entry.twin = byKey.put(entry.key, entry);
+        entry.next = successor;
+        entry.previous = successor.previous;
+        entry.previous.next = entry;
+        successor.previous = entry;
+        size++;
+    }
+
+    void remove(KeyPlace place) {
+        Entry first = byKey.get(place.key());
+        if (first == null) {
+            return;
+        }
+        Entry best = first;
+        Entry referrer = null;
+        for (Entry each = first; each.twin != null; each = each.twin) {
+            if (likeness(each.twin, place) > likeness(best, place)) {
+                best = each.twin;
+                referrer = each;
+            }
+        }
+        if (referrer == null) {
+            byKey.put(best.key, best.twin);
+        } else {
+            referrer.twin = best.twin;
+        }
+        best.previous.next = best.next;
+        best.next.previous = best.previous;
+        size--;
+    }
+
+    /** The value outweighs both neighbours. */
+    private static int likeness(Entry entry, KeyPlace place) {
+        return (entry.value == place.value() ? 3 : 0)
+                + (entry.previous.key == place.previous() ? 1 : 0)
+                + (entry.next.key == place.next() ? 1 : 0);
+    }
+
+    /** Returns a copy of the collection that has these entries. */
+    Saved<?, ?> toCopy() {
+        @Nullable Object[] keys = new @Nullable Object[size];
+        @Nullable Object[] values = new @Nullable Object[size];
+        Entry each = end.next;
+        for (int i = 0; i < size; i++, each = each.next) {
+            keys[i] = each.key;
+            values[i] = each.value;
+        }
+        return source.with(source.contents() instanceof MapCodec.Entries ? new MapCodec.Entries(keys, values) : keys);
+    }
+}
