@@ -294,7 +294,8 @@ class ColdStartTest {
                         "journal.commands.(Arguments|Done|RecordedInputs|Replay)|durable.commands.CommandJournal"))
                 .as("command logging")
                 .isEmpty();
-        assertThat(matching(storeClasses(), "state.JdkValues|encoding.jdk.(Time|Holder|Comparators|Views|Linked).*"))
+        assertThat(matching(
+                        storeClasses(), "state.codecs.JdkValues|encoding.jdk.(Time|Holder|Comparators|Views|Linked).*"))
                 .as("codecs of other classes")
                 .isEmpty();
     }

@@ -22,7 +22,14 @@ class ApiBoundaryTest {
             Map.of(Tier.SPI, "@apiNote SPI", Tier.LINKAGE, "@hidden Linkage", Tier.INTERNAL, "@hidden Internal");
 
     /** Internal types that other packages call, and that use package-private members of an exported package. */
-    private static final List<String> NEED_PACKAGE_ACCESS = List.of("dev.reknit.runtime.state.PoolOrder");
+    private static final List<String> NEED_PACKAGE_ACCESS = List.of(
+            "dev.reknit.runtime.state.ArrayMarks",
+            "dev.reknit.runtime.state.EntryCursor",
+            "dev.reknit.runtime.state.LogScope",
+            "dev.reknit.runtime.state.OpenScopes",
+            "dev.reknit.runtime.state.PoolOrder",
+            "dev.reknit.runtime.state.Rollback",
+            "dev.reknit.runtime.state.ScopeSlot");
 
     /** The public types that javadoc would show without a tag, by qualified name. */
     private static Map<String, Source> exportedTypes() {

@@ -64,6 +64,8 @@ class ArchitectureTest {
     /** Matches the packages of the runtime that count as one with their subpackages. */
     private static final String WITH_SUBPACKAGES = "durable|encoding|journal";
 
+    private static final String STATE = RUNTIME + "state";
+
     private static final String DURABLE = RUNTIME + "durable";
 
     /** From the bottom to the top. The optional features share a layer; the root, "", has the API and the gates. */
@@ -417,8 +419,46 @@ class ArchitectureTest {
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state.wrappers", Set.of());
         arrows.put("state.fields", Set.of("", "config"));
-        arrows.put("state.keys", Set.of("state.fields"));
-        arrows.put("state", Set.of("", "event", "state.fields", "state.keys", "state.wrappers", "time"));
+        arrows.put("state.reserve", Set.of());
+        arrows.put("state.locks", Set.of("", "state", "time"));
+        arrows.put("state.changes", Set.of("", "event", "state"));
+        arrows.put("state.codecs", Set.of("", "state", "state.fields", "state.wrappers"));
+        arrows.put("state.copy", Set.of("", "event", "state", "state.codecs", "state.fields", "state.wrappers"));
+        arrows.put("state.verify", Set.of("", "event", "state", "state.codecs", "state.fields"));
+        arrows.put("state.keys", Set.of("state", "state.codecs", "state.copy", "state.fields"));
+        arrows.put("state.touches", Set.of("state", "state.changes", "state.codecs", "state.fields"));
+        arrows.put(
+                "state.threads",
+                Set.of(
+                        "state",
+                        "state.codecs",
+                        "state.copy",
+                        "state.fields",
+                        "state.keys",
+                        "state.locks",
+                        "state.touches",
+                        "state.wrappers"));
+        arrows.put(
+                "state.births",
+                Set.of("state", "state.codecs", "state.fields", "state.threads", "state.touches", "state.wrappers"));
+        arrows.put(
+                "state",
+                Set.of(
+                        "",
+                        "event",
+                        "state.births",
+                        "state.changes",
+                        "state.codecs",
+                        "state.copy",
+                        "state.fields",
+                        "state.keys",
+                        "state.locks",
+                        "state.reserve",
+                        "state.threads",
+                        "state.touches",
+                        "state.verify",
+                        "state.wrappers",
+                        "time"));
         arrows.put("state.collections", Set.of("state", "state.keys", "state.wrappers"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
@@ -500,6 +540,36 @@ class ArchitectureTest {
                 .beFreeOfCycles()
                 .ignoreDependency(SERIALIZERS, CALLED_BACK)
                 .check(HOUSE);
+    }
+
+    @Test
+    void subpackagesOfRollback_haveNoCycles() {
+        slices().matching(STATE + ".(*)..").should().beFreeOfCycles().check(HOUSE);
+    }
+
+    @Test
+    void rootPackageOfRollback_hasAtMostSeventyFiles() {
+        assertThat(HOUSE.getPackage(STATE).getClasses())
+                .filteredOn(JavaClass::isTopLevelClass)
+                .hasSizeBetween(1, 70);
+    }
+
+    /** The two released classes with barriers belong to the separation, and the lock of an object holds its history. */
+    @Test
+    void separationOfThreads_isUsedOnlyThroughItsInterface() {
+        String separation = STATE + "[.](threads[.].*|(UseLog|FieldWriters)([$].*)?)";
+        assertThat(HOUSE.stream()
+                        .filter(each -> each.getName().matches(separation))
+                        .filter(each -> !each.getName().startsWith(STATE + ".threads.ThreadWrites"))
+                        .flatMap(each -> each.getDirectDependenciesToSelf().stream())
+                        .filter(each -> each.getOriginClass().getName().startsWith(STATE)
+                                && !each.getOriginClass().getName().matches(separation))
+                        .map(each -> each.getOriginClass()
+                                        .getName()
+                                        .substring(STATE.length() + 1)
+                                        .replaceFirst("[.$].*", "")
+                                + " -> " + each.getTargetClass().getSimpleName()))
+                .containsOnly("collections -> UseLog", "InstanceLock -> WriteHistory");
     }
 
     @Test

@@ -1,8 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
-import dev.reknit.runtime.state.keys.KeyedTable;
-import dev.reknit.runtime.state.keys.TableLog;
 import dev.reknit.runtime.state.threads.LastWrites;
 import dev.reknit.runtime.state.threads.Separation;
 import dev.reknit.runtime.state.threads.WriteEvidence;
@@ -159,56 +157,5 @@ public final class UseLog {
     @Internal
     public static boolean mayHaveWrittenView(UndoLog log) {
         return WriteEvidence.of(log).uses.mayHaveWrittenView();
-    }
-
-    // ---- for those with mutable keys; only this module can call these methods
-
-    /** See {@link TableLog#note}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void noteInserted(KeyedTable table, @Nullable Object inserted) {
-        TableLog.note(table, inserted);
-    }
-
-    /** See {@link TableLog#logsKeys}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static boolean logsKeys(KeyedTable table, UndoLog log) {
-        return TableLog.logsKeys(table, log);
-    }
-
-    /** See {@link TableLog#save}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void saveKey(KeyedTable table, @Nullable Object key, UndoLog log) {
-        TableLog.save(table, key, log);
-    }
-
-    /** See {@link TableLog#saveStored}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void saveStoredKey(KeyedTable table, @Nullable Object key, @Nullable Object value, UndoLog log) {
-        TableLog.saveStored(table, key, value, log);
-    }
-
-    /** See {@link TableLog#confirm}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void confirmKey(KeyedTable table, @Nullable Object key, UndoLog log) {
-        TableLog.confirm(table, key, log);
-    }
-
-    /** See {@link TableLog#changed}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void keyChanged(KeyedTable table, @Nullable Object key, UndoLog log) {
-        TableLog.changed(table, key, log);
-    }
-
-    /** See {@link TableLog#copy}. */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void copyTable(KeyedTable table, UndoLog log) {
-        TableLog.copy(table, log);
     }
 }

@@ -31,49 +31,18 @@
  *   <li>A call is <i>blind</i> if it may have written outside of windows. All that it has read then counts as written.
  * </ul>
  *
- * <h2>Files</h2>
+ * <h2>Packages</h2>
  *
- * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
+ * <p>This package decides when a scope opens, what it logs or copies, and in which order a rollback undoes that. It
+ * also has the released types of all subjects, which keep their names. So it uses the following subpackages, and they
+ * use it; among themselves, they have no cycle.
  *
  * <ul>
- *   <li>Entry points: {@code CheckpointGate}, {@code CheckpointCallSites}, {@code CheckpointPlan}, {@code Answer},
- *       {@code StateOpener}.
- *   <li>Scopes: {@code Scope}, {@code LogScope}, {@code CopyingScope}, {@code AlternateScope}, {@code OpenScopes},
- *       {@code ScopeIds}, {@code ScopeSlot}, {@code ScopeSavepoint}, {@code ScopeCaches}, {@code Compensations}.
- *   <li>Locks: {@code InstanceLock}, {@code LockWait}, {@code LockOwner}, {@code Waiter}, {@code HeldLocks},
- *       {@code PoolOrder}, {@code Residence}.
- *   <li>The undo log: {@code UndoLog}, {@code EntryStack}, {@code LoggedEntries}, {@code Undo}, {@code FieldsUndo},
- *       {@code SnapshotUndo}, {@code TouchUndo}, {@code Several}, {@code Rollback}, {@code RestoreFailure}.
- *   <li>Keeping it short: {@code Births}, {@code TransientFields}, {@code CarriedObjects}, {@code RepeatedWrites},
- *       {@code RedundantEntries}, {@code EntryCursor}.
- *   <li>Failed and late calls: {@code FailedRollback}, {@code HeapReserve}, {@code ScopeHeadroom}, {@code TimedScopes},
- *       {@code RevertedWrites}, {@code OtherReceivers}, {@code PathSearch}.
- *   <li>Mutable keys: {@code TableLog}, {@code TableChange}, {@code TableChanges}, {@code TableDraft}.
- *   <li>Other threads' writes to tracked state: {@code Separation}, {@code LockSections}, {@code WriteHistory},
- *       {@code LoggedWrite}, {@code LaterWrites}, {@code LastWrites}, {@code FieldWriters}, {@code ElementWrites},
- *       {@code RollbackLocks}.
- *   <li>Their writes to copied state: {@code UseLog}, {@code CallUses}, {@code ThreadTraits},
- *       {@code WatchedObject}, {@code WatchedSlot}, {@code WatchedViews}, {@code AliasSearch},
- *       {@code CopySeparation}, {@code Reverts}, {@code CacheCodec}.
- *   <li>Write barriers: {@code Tracked}, {@code TrackedCollection}, {@code TrackedFields}, {@code ArrayLog},
- *       {@code ArrayMarks}, {@code OpenFieldLog}, {@code StoredViews}, {@code SynchronizedViews},
- *       {@code WriteGuard}.
- *   <li>What is copied: {@code CopyRules}, {@code CapturableTypes}, {@code TypeRules}, {@code FollowedFields},
- *       {@code Kinds}, {@code Libraries}, {@code CaptureLayout}, {@code CaptureLayouts}, {@code LargeCopies}.
- *   <li>Copying: {@code Capture}, {@code GraphSnapshot}, {@code Saved}, {@code Unsaved}, {@code ObjectPath},
- *       {@code CaptureRejection},
- *       {@code Refill}, {@code Codec}, {@code ElementsCodec}, {@code MapCodec}, {@code ValueCodec},
- *       {@code FieldsCodec}, {@code ReflectedFields}, {@code InternalsCodec}, {@code JdkCodecs}, {@code JdkValues},
- *       {@code RandomPosition}.
- *   <li>Changes by code without barriers: {@code Touches}, {@code Touch}, {@code TouchLog}, {@code ScopeTouches},
- *       {@code PartWalk}, {@code PartLayout}, {@code KeptParts}, {@code Closures}, {@code Wrappers}.
- *   <li>Reporting changes of durable objects: {@code CommitListener}, {@code RedoListener}, {@code Changes},
- *       {@code ChangedObjects}, {@code InterimChanges}, {@code Keeper}, {@code Marked}, {@code MarkRepair},
- *       {@code Sharers}, {@code StateParts}, {@code Orphans}, {@code ForeignWriteScan}, {@code PartOwners},
- *       {@code UnlockedUse}.
- *   <li>Hashes of changes: {@code Digest}, {@code Digests}, {@code Digested}, {@code WrittenValues}, {@code Additions}.
- *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyNode}, {@code CopyComparison},
- *       {@code NodePair}, {@code ElementPairing}, {@code JdkContents}, {@code RollbackCheck}, {@code LostTransients}.
+ *   <li>Exact mechanisms: {@code codecs} and {@code copy} for untracked objects, {@code keys} for mutable keys,
+ *       {@code locks}, and {@code reserve} for heap and stack.
+ *   <li>For durable objects: {@code touches} for changes without barriers, and {@code changes} for their owners.
+ *   <li>Inferences: {@code threads} for the writes of other threads, and {@code births} for new objects.
+ *   <li>The independent check of all these: {@code verify}.
  * </ul>
  */
 @NullMarked

@@ -5,9 +5,9 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.WrittenValues;
 import dev.reknit.runtime.state.keys.KeyedTable;
+import dev.reknit.runtime.state.keys.TableLog;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
@@ -121,7 +121,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Called after an operation for which a key was saved, also if it has changed nothing. */
     final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
         if (mutableKeys != null && log != null) {
-            UseLog.keyChanged(mutableKeys, key, log);
+            TableLog.changed(mutableKeys, key, log);
         }
     }
 
@@ -163,7 +163,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 if (unstable && !untracked && !hasHadKeys && !untrackedValues) {
                     mutableKeys = newMutableKeys();
                 } else if (untracked && mutableKeys != null) {
-                    UseLog.noteInserted(mutableKeys, key);
+                    TableLog.note(mutableKeys, key);
                 }
                 if (mutableKeys != null) {
                     mutableKeys.noteKey(key);
@@ -191,7 +191,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 untrackedValues = true;
                 tracksReturned = true;
                 if (mutableKeys != null) {
-                    UseLog.noteInserted(mutableKeys, value);
+                    TableLog.note(mutableKeys, value);
                 }
             } else {
                 lastPlainValueClass = value.getClass();
@@ -201,7 +201,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Returns whether the running call must copy the whole map before it reads from it. */
     private boolean isCopiedOnRead(UndoLog log) {
-        return (mutableKeys == null || !UseLog.logsKeys(mutableKeys, log)) && hasUnstableKeys();
+        return (mutableKeys == null || !TableLog.logsKeys(mutableKeys, log)) && hasUnstableKeys();
     }
 
     /** Returns whether the running call cannot rely on the hash codes of the keys. */
@@ -238,7 +238,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     void remove(@Nullable Object key, Iterator<?> iterator) {
         UndoLog log = UndoLog.current();
         if (log != null && mutableKeys != null && hasUnstableKeys()) {
-            UseLog.saveStoredKey(
+            TableLog.saveStored(
                     mutableKeys, key, /* value= */ null, log); // A map is copied, since the value is unknown.
         } else if (log != null) {
             saveBeforeRemoval(key, log);
@@ -367,7 +367,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Copies the map, with all keys and values. */
     final void copyWholeMap(UndoLog log) {
         if (mutableKeys != null) {
-            UseLog.copyTable(mutableKeys, log);
+            TableLog.copy(mutableKeys, log);
         } else {
             log.copy(collection());
         }

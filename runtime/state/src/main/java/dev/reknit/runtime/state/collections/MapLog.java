@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.UseLog;
+import dev.reknit.runtime.state.keys.TableLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     private void saveUnstable(@Nullable Object key, UndoLog log) {
         if (mutableKeys != null) {
-            UseLog.saveKey(mutableKeys, key, log);
+            TableLog.save(mutableKeys, key, log);
         } else {
             copyWholeMap(log);
         }
@@ -115,7 +115,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     @Override
     void saveBeforeSetValue(Map.Entry<K, V> entry, UndoLog log) {
         if (mutableKeys != null && hasUnstableKeys() && isAttached(entry)) {
-            UseLog.saveKey(mutableKeys, entry.getKey(), log);
+            TableLog.save(mutableKeys, entry.getKey(), log);
         } else if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else if (isAttached(entry)) {

@@ -5,8 +5,8 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.keys.KeyedTable;
+import dev.reknit.runtime.state.keys.TableLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +110,7 @@ abstract class OrderedContents<K> extends SpliceSource {
             hasHadContents = true;
             chooseByFirstKey(key);
         } else if (mutableKeys != null) {
-            UseLog.noteInserted(mutableKeys, key);
+            TableLog.note(mutableKeys, key);
         }
         if (mutableKeys != null) {
             mutableKeys.noteKey(key);
@@ -156,7 +156,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Called after an operation for which a key was saved, also if it has changed nothing. */
     final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
         if (mutableKeys != null && log != null) {
-            UseLog.keyChanged(mutableKeys, key, log);
+            TableLog.changed(mutableKeys, key, log);
         }
     }
 
@@ -178,7 +178,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     final void noteValue(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
         if (mutableKeys != null) {
-            UseLog.noteInserted(mutableKeys, value);
+            TableLog.note(mutableKeys, value);
         } else if (!hasHadContents && value != null) {
             hasHadContents = CopyRules.isCopied(value) && !CopyRules.isRecordOfValues(value);
         }
@@ -212,7 +212,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Logs an entry that is changed or removed without a lookup. {@code value} is null if it is not known. */
     final void saveBeforeChangeOfStored(K key, @Nullable Object value, @Nullable UndoLog log) {
         if (log != null && mutableKeys != null && Births.logs(collection, log)) {
-            UseLog.saveStoredKey(mutableKeys, key, value, log);
+            TableLog.saveStored(mutableKeys, key, value, log);
         } else {
             saveBeforeChange(key, log);
         }
@@ -225,7 +225,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Like {@link #logsByKeyElseCopy}, for a change of the entry that the lookup of a key finds. */
     final boolean logsByKeyElseSave(K key, UndoLog log) {
         if (mutableKeys != null && Births.logs(collection, log)) {
-            UseLog.saveKey(mutableKeys, key, log);
+            TableLog.save(mutableKeys, key, log);
             return false;
         }
         return logsByKeyElseCopy(log);
@@ -233,7 +233,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     private void copy(UndoLog log) {
         if (mutableKeys != null) {
-            UseLog.copyTable(mutableKeys, log);
+            TableLog.copy(mutableKeys, log);
         } else {
             log.copy(collection);
         }
@@ -285,7 +285,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         UndoLog log = UndoLog.current();
         if (log != null) {
             if (hasUnstableKeys()
-                    && (mutableKeys == null || !UseLog.logsKeys(mutableKeys, log))
+                    && (mutableKeys == null || !TableLog.logsKeys(mutableKeys, log))
                     && Births.logs(collection, log)) {
                 copy(log);
             }

@@ -4,7 +4,7 @@ import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.UseLog;
+import dev.reknit.runtime.state.keys.TableLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -297,7 +297,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             entries.copyValueIfUntracked(key, log);
             V value = remapping.apply(first, second);
             if (entries.mutableKeys != null && entries.hasUnstableKeys()) {
-                UseLog.confirmKey(entries.mutableKeys, key, log);
+                TableLog.confirm(entries.mutableKeys, key, log);
             } else if (value == null) {
                 entries.saveEntry(key, log);
             } else {
