@@ -143,18 +143,16 @@ class Views {
     }
 }
 
-class Orders {
-    static final Comparator<String> BY_LENGTH = Comparator.comparing(String::length);
-}
-
 @Checkpointed
 class Sorted {
+    private static final Comparator<String> BY_LENGTH = Comparator.comparing(String::length);
+
     private Set<String> nullable = new TreeSet<>(Comparator.nullsFirst(Comparator.<String>reverseOrder()));
     private List<Set<String>> sets = new ArrayList<>();
 
     @Journaled
     String change(boolean fails) {
-        sets.add(new TreeSet<>(Orders.BY_LENGTH));
+        sets.add(new TreeSet<>(BY_LENGTH));
         sets.get(0).add("x".repeat(sets.size()));
         nullable.add("n" + sets.size());
         return Stores.result(fails, nullable, sets);

@@ -111,7 +111,8 @@ public final class Serializers {
         if (Comparator.class.isAssignableFrom(type)
                 && (type.isHidden() || type.isSynthetic() || type.isAnonymousClass())) {
             return "which is " + (type.isAnonymousClass() ? "an anonymous class: " : "a lambda: ")
-                    + RefusedSerializer.AS_CONSTANT;
+                    + RefusedSerializer.AS_CONSTANT
+                    + (SourceProbe.IN_NATIVE_IMAGE ? "; in a native image, declare it in the durable class" : "");
         }
         if (type.isHidden() || type.isSynthetic()) {
             return "which is a lambda: use an enum constant, or an object of a woven class";
