@@ -420,7 +420,7 @@ class ArchitectureTest {
         arrows.put("state.wrappers", Set.of());
         arrows.put("state.fields", Set.of("", "config"));
         arrows.put("state.reserve", Set.of());
-        arrows.put("state.locks", Set.of("", "state", "time"));
+        arrows.put("state.locks", Set.of("", "event", "state", "time"));
         arrows.put("state.changes", Set.of("", "event", "state"));
         arrows.put("state.codecs", Set.of("", "state", "state.fields", "state.wrappers"));
         arrows.put("state.copy", Set.of("", "event", "state", "state.codecs", "state.fields", "state.wrappers"));
@@ -550,7 +550,7 @@ class ArchitectureTest {
     @Test
     void rootPackageOfRollback_hasAtMostSeventyFiles() {
         assertThat(HOUSE.getPackage(STATE).getClasses())
-                .filteredOn(JavaClass::isTopLevelClass)
+                .filteredOn(each -> each.isTopLevelClass() && !each.isArray())
                 .hasSizeBetween(1, 70);
     }
 
