@@ -203,27 +203,6 @@ class ExactStoreTest extends TwoBookingNodes {
         assertCredits(100, 100, 100, 100);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void editByUnwovenCode_ofAPartFromBeforeASavepoint_isUndone(Kind kind) {
-        start("exact", kind);
-        Booking added = here.create(kind);
-
-        transaction(false, true, () -> {
-            save(added);
-            Booking found = here.find(1);
-            found.add(1);
-            for (boolean commits : List.of(false, true, false)) {
-                transaction(TransactionDefinition.PROPAGATION_NESTED, false, commits, () -> {
-                    added.add(5);
-                    found.add(5);
-                });
-            }
-        });
-
-        assertCredits(106, 100, 100, 105);
-    }
-
     @Test
     void checkpoint_storesNoEdit() {
         start("exact", Kind.UNWOVEN);

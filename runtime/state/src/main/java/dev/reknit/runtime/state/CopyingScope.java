@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.Libraries;
-import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.Capture;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
@@ -99,18 +98,6 @@ abstract class CopyingScope extends Scope {
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
-        }
-    }
-
-    /** Copies the parts that enclosing scopes have used, since an exact store lets unwoven code edit them. */
-    void copyPartsInUse() {
-        for (int i = 0; ScopeSlot.hasWriteGuards && log.completion != null && i < depth; i++) {
-            CopyingScope outer = log.scope(i);
-            outer.withTouches(theirs -> theirs.all().stream()
-                    .filter(each -> each.certain && each.unlocked == null)
-                    .forEach(each -> touches()
-                            .add(each.object, PartLayout.of(each.object).forWalk(each.object), /* certain= */ true)));
-            Objects.requireNonNullElse(outer.copied, Set.of()).forEach(each -> UndoLog.reach(each, log));
         }
     }
 

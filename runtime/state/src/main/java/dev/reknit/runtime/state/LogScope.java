@@ -182,7 +182,6 @@ public final class LogScope extends CopyingScope {
         } finally {
             scope.opening = false;
         }
-        scope.copyPartsInUse();
     }
 
     void setJournaled() {
