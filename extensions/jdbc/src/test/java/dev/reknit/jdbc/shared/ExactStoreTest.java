@@ -67,7 +67,9 @@ class ExactStoreTest extends TwoBookingNodes {
                     : () -> ((Collection<Integer>) each).add(7);
             assertRefused(here.unlocked(addition));
             assertRefused(addition);
-            assertRefused(each instanceof Map<?, ?> map ? map::clear : ((Collection<?>) each)::clear);
+            // After a rejected change, a checkpoint in the background may replace the collection at any time.
+            Object again = here.collections().get(i);
+            assertRefused(again instanceof Map<?, ?> map ? map::clear : ((Collection<?>) again)::clear);
         }
         save();
 
