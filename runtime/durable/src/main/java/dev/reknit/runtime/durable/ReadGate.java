@@ -7,7 +7,6 @@ import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Scope;
-import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -65,7 +64,7 @@ public final class ReadGate {
     private boolean isSwitchedOn;
 
     /** A read-only method with its gate. The handle {@code body} takes the object and an array of arguments. */
-    private record Reader(CheckpointGate gate, MethodHandle body, Class<?> resultType) {}
+    private record Reader(CheckpointGate gate, MethodHandle body) {}
 
     private ReadGate(MethodHandles.Lookup lookup) {
         this.lookup = lookup;
@@ -159,7 +158,7 @@ public final class ReadGate {
             readers.put(method, reader);
         }
         MovableObject movable = MovableObject.of(self);
-        if (movable != null && !movable.locksForQuery(reader.resultType)) {
+        if (movable != null) {
             MethodHandle body = reader.body;
             return movable.read(object -> (Object) body.invokeExact(object, arguments));
         }
@@ -169,10 +168,6 @@ public final class ReadGate {
         try {
             READ.set(self);
             result = reader.body.invokeExact(self, arguments);
-            if (movable != null) {
-                UndoLog.reach(result); // A getter has no barrier that would copy it for a rollback.
-                scope.returning(result);
-            }
         } catch (Throwable failure) {
             scope.failed(failure);
             throw failure;
@@ -197,7 +192,6 @@ public final class ReadGate {
                 lookup.findSpecial(owner, bodyName, type, owner)
                         .asFixedArity()
                         .asType(MethodType.genericMethodType(type.parameterCount() + 1))
-                        .asSpreader(Object[].class, type.parameterCount()),
-                type.returnType());
+                        .asSpreader(Object[].class, type.parameterCount()));
     }
 }

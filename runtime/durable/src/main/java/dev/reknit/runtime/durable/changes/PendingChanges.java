@@ -4,7 +4,6 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -102,7 +101,7 @@ public final class PendingChanges {
 
     /** In a shared store, the parts that were changed outside of calls since the last commit to the database. */
     @Nullable
-    Set<Object> uncommittedEdits;
+    ChangedParts uncommittedEdits;
 
     /** In a shared store, the objects that each call has written since then. */
     @Nullable
@@ -168,7 +167,7 @@ public final class PendingChanges {
 
     void noteEdit(Object part) {
         if (uncommittedEdits != null) {
-            uncommittedEdits.add(part);
+            uncommittedEdits.changed(part);
         }
     }
 

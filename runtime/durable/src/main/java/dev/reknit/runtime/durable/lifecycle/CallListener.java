@@ -200,8 +200,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Joins the thread's database transaction, except in a factory: no rollback undoes a construction. */
     @Override
     public void joinTransaction(CheckpointGate method) {
-        // A shared object is not ready while another thread reloads it.
-        if ((context.isReady() || context.reloads()) && !Activation.isActive()) {
+        if (context.isReady() && !Activation.isActive()) {
             transactions().join(method);
         }
     }
