@@ -430,6 +430,7 @@ class ArchitectureTest {
         arrows.put(
                 "state.threads",
                 Set.of(
+                        "",
                         "state",
                         "state.codecs",
                         "state.copy",
