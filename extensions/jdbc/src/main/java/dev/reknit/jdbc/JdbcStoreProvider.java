@@ -71,7 +71,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public @Nullable SharedStore share(StoreSettings settings) {
-        if (!settings.flag(SHARED, false)) {
+        if (!settings.isExact() && !settings.flag(SHARED, false)) {
             return null;
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);

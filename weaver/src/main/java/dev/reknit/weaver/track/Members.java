@@ -373,12 +373,14 @@ final class Members {
     }
 
     /**
-     * Generates {@code if (self != null && (self.plain & bit) == 0 && isPlainWrite()) { self.writer = writer(self.writer);
-     * self.plain |= bit; }}.
+     * Generates {@code assigning(self); if (self != null && (self.plain & bit) == 0 && isPlainWrite()) { self.writer =
+     * writer(self.writer); self.plain |= bit; }}.
      */
     private void writePlain() {
         MethodVisitor code = beginBarrier(Names.WROTE, "I");
         Label done = new Label();
+        callStatic(code, Names.FIELD_WRITERS, "assigning", "(Ljava/lang/Object;)V");
+        code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitJumpInsn(Opcodes.IFNULL, done);
         load(code, Names.PLAIN, bits);
         code.visitVarInsn(Opcodes.ILOAD, 1);

@@ -4,6 +4,8 @@ import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -43,6 +45,9 @@ public final class JoinedConnection implements InvocationHandler {
 
     /** Whether auto-commit was turned off in code that Spring runs without a transaction. */
     private boolean beganWithoutSpring;
+
+    /** The {@link #exactChanges} at the start of the application's transaction. */
+    private long exactChangesBefore;
 
     /** Whether auto-commit is off, and who has turned it off. */
     private enum Mode {
@@ -388,6 +393,7 @@ public final class JoinedConnection implements InvocationHandler {
 
     private void begin() {
         beganWithoutSpring = source.isWithoutTransaction();
+        exactChangesBefore = exactChanges();
         source.begun(this);
     }
 
@@ -454,14 +460,23 @@ public final class JoinedConnection implements InvocationHandler {
     /** Marks the current unit rollback-only if it has objects of this transaction, and their outcomes could differ. */
     private boolean isSplit(boolean commits) {
         AtomicUnit unit = AtomicUnit.current();
-        if (unit == null || unit != began.unit() || !isInTransaction() || unit.keptCalls() == began.keptCalls()) {
+        if (unit == null || unit != began.unit() || !isInTransaction()) {
             return false;
         }
-        boolean is = !commits || (isManaged() && unit.joinedChanges() != began.joinedChanges()) || mayHaveWritten();
+        boolean is = unit.keptCalls() != began.keptCalls()
+                && (!commits || (isManaged() && unit.joinedChanges() != began.joinedChanges()) || mayHaveWritten());
+        is |= isSecondTransactionOf(unit) && exactChanges() != exactChangesBefore;
         if (is) {
             unit.setRollbackOnly(SPLIT);
         }
         return is;
+    }
+
+    /** Returns a hash that shows direct edits of parts, which no call counts. */
+    private static long exactChanges() {
+        UndoLog log = UndoLog.current();
+        Residence.Completion shared = AtomicUnit.current() == null ? null : Residence.Completion.current();
+        return log == null || shared == null ? 0 : shared.hashOfExactChanges(log);
     }
 
     /** Returns whether this connection runs alone, in a transaction that the application began during a unit. */

@@ -146,12 +146,13 @@ final class SpringConnections {
         return (boolean) call(isSynchronized) && !(boolean) call(isActual);
     }
 
+    boolean isReadOnly() {
+        return (boolean) call(isReadOnly);
+    }
+
     /** Returns whether this thread is in a transaction that is not read-only, and can still roll back. */
     boolean isInWritingTransaction() {
-        return (boolean) call(isActual)
-                && (boolean) call(isSynchronized)
-                && !(boolean) call(isReadOnly)
-                && !isAfterCommit();
+        return (boolean) call(isActual) && (boolean) call(isSynchronized) && !isReadOnly() && !isAfterCommit();
     }
 
     /**

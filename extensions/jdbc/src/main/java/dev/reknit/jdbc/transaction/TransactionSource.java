@@ -155,6 +155,12 @@ public final class TransactionSource {
         }
 
         @Override
+        public boolean isReadOnly() {
+            JoinedConnection latest = latest();
+            return (latest != null && latest.isDeclaredReadOnly()) || (spring != null && spring.isReadOnly());
+        }
+
+        @Override
         public void rejectForeignTransaction(Site method) {
             // A connection that still has auto-commit off belongs to a Spring transaction that has completed.
             if (!isRetired && !registry.hasBegun()) {

@@ -160,7 +160,7 @@ class FindEditSaveTest {
         here.create("milk", isWoven, null);
 
         assertThat(there.find("tea")).hasToString("5 [green] null");
-        assertThat(one.warnings()).isEmpty();
+        assertThat(one.warnings()).hasSize(2).isEqualTo(one.events.withCode(StoreCode.SHARED_EDIT_OUTSIDE_CALL));
     }
 
     @ParameterizedTest

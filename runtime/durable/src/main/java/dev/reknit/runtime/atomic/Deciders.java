@@ -2,6 +2,7 @@ package dev.reknit.runtime.atomic;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,6 +38,12 @@ public final class Deciders {
          * {@link #current} transaction.
          */
         default void rejectForeignTransaction(Site method) {}
+
+        /** Returns whether the application has declared this thread's transaction as read-only. */
+        @Internal
+        default boolean isReadOnly() {
+            return false;
+        }
 
         /** Registers a task to run if this thread's transaction is rolled back. Does nothing without one. */
         default void onRollback(Runnable task) {}
@@ -84,6 +91,12 @@ public final class Deciders {
         for (int i = 0; i < sources.size(); i++) { // Indexed loop: avoids an iterator per call.
             sources.get(i).onRollback(task);
         }
+    }
+
+    /** Returns whether this thread is in a transaction that is not declared as read-only. */
+    @Internal
+    public boolean isInWritingTransaction() {
+        return sources.stream().anyMatch(each -> !each.isReadOnly() && each.current() != null);
     }
 
     /** Returns the number of data sources. */

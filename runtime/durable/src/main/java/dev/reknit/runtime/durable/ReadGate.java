@@ -7,6 +7,7 @@ import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -64,7 +65,7 @@ public final class ReadGate {
     private boolean isSwitchedOn;
 
     /** A read-only method with its gate. The handle {@code body} takes the object and an array of arguments. */
-    private record Reader(CheckpointGate gate, MethodHandle body) {}
+    private record Reader(CheckpointGate gate, MethodHandle body, Class<?> resultType) {}
 
     private ReadGate(MethodHandles.Lookup lookup) {
         this.lookup = lookup;
@@ -158,7 +159,7 @@ public final class ReadGate {
             readers.put(method, reader);
         }
         MovableObject movable = MovableObject.of(self);
-        if (movable != null) {
+        if (movable != null && !movable.locksForQuery(reader.resultType)) {
             MethodHandle body = reader.body;
             return movable.read(object -> (Object) body.invokeExact(object, arguments));
         }
@@ -168,6 +169,10 @@ public final class ReadGate {
         try {
             READ.set(self);
             result = reader.body.invokeExact(self, arguments);
+            if (movable != null) {
+                UndoLog.reach(result); // A getter has no barrier that would copy it for a rollback.
+                scope.returning(result);
+            }
         } catch (Throwable failure) {
             scope.failed(failure);
             throw failure;
@@ -192,6 +197,7 @@ public final class ReadGate {
                 lookup.findSpecial(owner, bodyName, type, owner)
                         .asFixedArity()
                         .asType(MethodType.genericMethodType(type.parameterCount() + 1))
-                        .asSpreader(Object[].class, type.parameterCount()));
+                        .asSpreader(Object[].class, type.parameterCount()),
+                type.returnType());
     }
 }

@@ -315,6 +315,9 @@ public final class ObjectTable extends Numbers {
     /** Marks an object as saved, and returns its number: {@code known}, or a new one if that is 0. */
     private long markSaved(Object object, long known) {
         if (known == 0) {
+            if (reloaded != null) {
+                reloaded.checkAdded(object);
+            }
             long number = nextNumber;
             put(object, number);
             return number;
@@ -519,9 +522,9 @@ public final class ObjectTable extends Numbers {
         return compared.places() > 0 || keeper.hasExposedKeySets();
     }
 
-    /** Returns whether the compared objects are few and small enough to compare them on every call. */
+    /** Returns whether the compared objects are compared on every call: they are small, or in an exact store. */
     public boolean comparesLittle() {
-        return compared.isSmall() && keeper.listener.allowsFallbacks();
+        return (compared.isSmall() && keeper.listener.allowsFallbacks()) || (reloaded != null && reloaded.isExact);
     }
 
     /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */

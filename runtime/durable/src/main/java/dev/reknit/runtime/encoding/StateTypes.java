@@ -386,8 +386,9 @@ public final class StateTypes {
         return byName.get(name);
     }
 
-    /** Returns whether a loaded class extends or implements an allowed class. */
-    private boolean isSubtypeOfAllowed(Class<?> type) {
+    /** Returns whether a loaded class is, extends or implements an allowed class. */
+    @Internal
+    public boolean isSubtypeOfAllowed(Class<?> type) {
         return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
     }
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Safe for use by several threads.
  *
  * <p>The first call reads the annotations into a {@link CheckpointPlan}. An ordinary call then joins the thread's
- * database transaction if its object takes part in those and it is not read-only. It reserves its pooled connections,
+ * database transaction if its object takes part in those (most queries do not). It reserves its pooled connections,
  * locks the receiver, and opens the scope. Connections come first, because their holders may be waiting for the lock.
  * An atomic call uses the {@code open} method with {@link HeldLocks}, and its transaction, called {@code unit}, takes
  * the locks instead. An ordinary call within a transaction locks its receiver, and leaves the lock to the transaction.
@@ -135,13 +135,18 @@ public final class CheckpointGate {
         CommitListener listener = InstanceLock.listenerOf(self);
         if (listener != null
                 && listener.joinsTransactions()
-                && !plan.readOnly()
+                && (!plan.readOnly() || locksForQuery(self, plan))
                 && UndoLog.ofThread().mayJoinTransaction(self)) {
             listener.joinTransaction(this);
         }
         return plan.usesPool().get()
                 ? reserveConnectionsAndOpen(plan, self, arguments)
                 : lockAndOpen(plan, self, arguments);
+    }
+
+    private static boolean locksForQuery(Object self, CheckpointPlan plan) {
+        Residence shared = InstanceLock.of(self).residence();
+        return shared != null && shared.locksForQuery(plan.method().method().getReturnType());
     }
 
     private static Scope reserveConnectionsAndOpen(

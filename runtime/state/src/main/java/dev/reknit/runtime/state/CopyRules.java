@@ -143,6 +143,12 @@ public final class CopyRules {
         return Modifier.isFinal(type.getModifiers()) || Enum.class.isAssignableFrom(type);
     }
 
+    /** Returns whether a result of a declared type may be, or lead to, a mutable object. */
+    @Internal
+    public static boolean mayBeMutable(Class<?> type) {
+        return !(isValueType(type) || OF_VALUES.get(type) || type == BigDecimal.class || type == BigInteger.class);
+    }
+
     /** Returns whether an object is a record of values, including BigDecimal, BigInteger and other such records. */
     @Internal
     public static boolean isRecordOfValues(Object object) {

@@ -136,6 +136,7 @@ abstract class CopyingScope extends Scope {
     /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
     void copyPartsInParameter(Object parameter) {
         touchUnlocked(parameter);
+        log.touches().touchNewEntity(parameter);
         CommitListener owner = listener();
         if (owner != null && owner.restoresArguments() && Wrappers.mayHoldUntracked(parameter)) {
             if (wrappers == null) {

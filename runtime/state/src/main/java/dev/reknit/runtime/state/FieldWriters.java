@@ -51,6 +51,15 @@ public final class FieldWriters {
 
     // ---- barriers
 
+    /** Called before code that logs nothing writes a field. Throws if the object's owner forbids the write. */
+    public static void assigning(@Nullable Object object) {
+        if (ScopeSlot.hasWriteGuards
+                && object instanceof Marked part
+                && ScopeSlot.checkWrite(part, /* isWritten= */ false)) {
+            TouchLog.writing(part, UndoLog.current()); // The method may have begun before its transaction's first call.
+        }
+    }
+
     /** Returns whether a write that finds no log is outside of calls, and not made while a call's log is paused. */
     public static boolean isPlainWrite() {
         return ScopeSlot.flag() == 0 || UndoLog.isInNoCall();

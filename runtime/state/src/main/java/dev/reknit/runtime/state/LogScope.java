@@ -279,6 +279,9 @@ public final class LogScope extends CopyingScope {
             }
             journal.commit(log, startPosition);
             isInRedoRecord = true;
+            if (depth > 0 && touches != null && log.completion != null) {
+                log.touches().resolve(this); // An enclosing call cannot tell which new entities have become parts.
+            }
         } catch (Throwable failure) {
             try {
                 undoAndPublish(called, failure);
@@ -566,8 +569,12 @@ public final class LogScope extends CopyingScope {
         try {
             undone |= log.failedRollback.ending(this, lock); // A failed rollback is no commit.
             notifyAndHandOver();
+            if (depth == 0 && !undone && log.completion != null && log.unit() == null) {
+                log.completion.commit(self, failure -> undoAndPublish(Objects.requireNonNull(plan), failure));
+            }
         } catch (Throwable failure) {
             if (depth == 0) {
+                undone |= log.failedRollback.ending(this, lock);
                 close(); // No enclosing scope would release the lock.
             }
             throw failure;

@@ -15,9 +15,10 @@ public final class OpenFieldLog {
 
     /** Copies an object before one of its unlogged fields is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
-        if (object instanceof Marked marked && !Births.logs(marked, log)) {
+        if (object == null || (object instanceof Marked marked && !Births.logs(marked, log))) {
             return;
         }
+        log.touches().touchNewEntity(object);
         reading(object, object, log); // Copies the object itself, if it has a mark.
         log.touches().touchUnlocked(object, /* unwraps= */ false); // An unwoven part has no mark.
     }

@@ -2,6 +2,8 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,12 @@ public interface Residence {
     @Internal
     default void returned(Object result) {}
 
+    /** Returns whether an object is not in the state, but has a class that the state can hold. */
+    @Internal
+    default boolean mayAdd(Object entity) {
+        return false;
+    }
+
     /** Saves the object's transient fields, and returns the task by which a rollback restores them; null if none. */
     @Internal
     default @Nullable Runnable captureCaches() {
@@ -83,6 +91,29 @@ public interface Residence {
         if (log.depth() > 0) {
             log.scope(log.depth() - 1).caches().capture(object);
         }
+    }
+
+    /**
+     * Has a check run at the writes to a keeper's tracked parts, for as long as the caller refers to it.
+     *
+     * @param check receives the part, and whether it has already changed; throws to reject the write
+     */
+    @Internal
+    static void guardWrites(Keeper keeper, BiConsumer<Object, Boolean> check) {
+        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
+        ScopeSlot.hasWriteGuards = true;
+    }
+
+    /** Returns whether the store has {@code shared = exact}. */
+    @Internal
+    default boolean isExact() {
+        return false;
+    }
+
+    /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
+    @Internal
+    default boolean locksForQuery(Class<?> resultType) {
+        return false;
     }
 
     /** The step of the default {@link #enter} before it takes the lock. Unused if {@code enter} is overridden. */
@@ -118,6 +149,20 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         @Internal
         default void beforeCommit(UndoLog log, int from) {}
+
+        /** Returns a hash of the changes that the call has made so far to the parts of exact stores. */
+        @Internal
+        default long hashOfExactChanges(UndoLog log) {
+            return 0;
+        }
+
+        /**
+         * Commits a call that is not atomic, while its outermost scope is still open.
+         *
+         * @param rollBack receives the failure before it is thrown, if it is certain that nothing was stored
+         */
+        @Internal
+        default void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {}
 
         /**
          * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.

@@ -46,6 +46,9 @@ public final class ScopeSlot {
      */
     static final int PATIENCE = 16;
 
+    /** Whether any state has a {@link WriteGuard}. Set before that state is published; until then, barriers skip it. */
+    static boolean hasWriteGuards;
+
     /** Marks a position that no thread has claimed. */
     private static final ScopeSlot FREE = new ScopeSlot(null);
 
@@ -161,5 +164,10 @@ public final class ScopeSlot {
 
     private static int position(Thread thread) {
         return (int) thread.getId() & (COUNT - 1);
+    }
+
+    /** As {@link WriteGuard#check}, without loading that class. Within a scope, only the check before a write counts. */
+    static boolean checkWrite(Marked object, boolean isWritten) {
+        return hasWriteGuards && (!isWritten || UndoLog.isOutside()) && WriteGuard.check(object, isWritten);
     }
 }

@@ -274,6 +274,12 @@ final class ScopeTouches {
         return byObject.containsKey(object);
     }
 
+    /** Returns whether a rollback treats an object as a part. */
+    boolean isCertain(Object object) {
+        Touch touch = byObject.get(object);
+        return touch != null && touch.certain;
+    }
+
     boolean hasOnlyStaleCopy(Object object) {
         return hasAnyCopy(object) && findUnlessStale(object) == null;
     }

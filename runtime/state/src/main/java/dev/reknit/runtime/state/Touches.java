@@ -115,6 +115,7 @@ final class Touches {
         }
         LogScope scope = innermostScope();
         touchUnlocked(object, /* unwraps= */ depth == Depth.ALL);
+        touchNewEntity(object);
         // A library object is saved together with the untracked objects inside it, so they are copied with it.
         boolean withInternals =
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
@@ -234,6 +235,48 @@ final class Touches {
                         .findFirst())
                 .map(each -> each.toStackTraceElement().toString().replace("reknit$scoped$", ""))
                 .orElse("an unknown place");
+    }
+
+    /**
+     * Copies an untracked object that a call may add to its shared receiver, such as a new order of an unwoven class. It
+     * is a part once a record has it, so a failed commit restores it. If the order kept its id, a repetition could replace
+     * another order. In an exact store, every rollback restores it.
+     */
+    void touchNewEntity(Object object) {
+        LogScope scope = innermostScope();
+        if (log.completion == null || scope.isInReadOnly || scope.hasTouched(object) || scope.hasCopied(object)) {
+            return;
+        }
+        Object self = scope.receiver();
+        Residence owner = self == null ? null : InstanceLock.of(self).residence();
+        if (owner != null && (owner.isExact() || CopyRules.isCopied(object)) && owner.mayAdd(object)) {
+            copyEntity(scope, object, owner.isExact());
+        } else if (isRestoredByEnclosing(scope, object) && !isKnownPart(object)) {
+            copyEntity(scope, object, /* isCertain= */ true); // An earlier call of the transaction has added it.
+        }
+    }
+
+    private boolean isRestoredByEnclosing(LogScope scope, Object object) {
+        for (int i = 0; i < scope.depth; i++) {
+            ScopeTouches outer = log.scope(i).touches;
+            if (outer != null && outer.isCertain(object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Copies the fields of an entity. If every rollback restores it, also the untracked objects in an unwoven one. */
+    private void copyEntity(LogScope scope, Object object, boolean isCertain) {
+        PartWalk.Visitor copy = (part, layout, any) -> {
+            boolean isFree =
+                    Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty();
+            if (isFree && !scope.hasCopied(part)) {
+                scope.touches().add(part, layout.forWalk(part), isCertain);
+            }
+        };
+        Depth depth = isCertain && !(object instanceof Marked) ? Depth.UNTRACKED : Depth.OBJECT;
+        new PartWalk(lockedStates, depth, Set.of(), copy).from(object, /* isStartAPart= */ true);
     }
 
     // ---- touching the parts behind the views and services of libraries

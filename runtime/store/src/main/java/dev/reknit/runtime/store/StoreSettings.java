@@ -5,6 +5,7 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Values;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.Locations;
@@ -164,5 +165,11 @@ public final class StoreSettings {
     public IllegalArgumentException refused(String property, String reason) {
         Setting setting = settings.get(property);
         return setting == null ? new IllegalArgumentException(reason) : new SettingException(setting, reason);
+    }
+
+    /** Returns whether the store has {@code shared = exact}. */
+    @Internal
+    public boolean isExact() {
+        return text("shared", "").equalsIgnoreCase("exact");
     }
 }

@@ -357,7 +357,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
-        joinsByName.put(name, settings.flag(JOIN, false));
+        joinsByName.put(name, settings.flag(JOIN, settings.isExact()));
         return settings;
     }
 

@@ -12,6 +12,7 @@ import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.GraphPatch;
+import dev.reknit.runtime.encoding.read.LiveComparison;
 import dev.reknit.runtime.encoding.read.LiveParts;
 import dev.reknit.runtime.encoding.read.LocalEdits;
 import dev.reknit.runtime.encoding.read.ReturnedCollections;
@@ -21,6 +22,8 @@ import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,10 +55,12 @@ public final class ForeignChanges {
     private final PendingVerifications verifications;
 
     /** Unlike the pending changes, these stay known if a commit fails, or the whole state has to be saved. */
-    private final ChangedParts edits = ChangedParts.nothing();
+    private final Set<Object> edits = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     /** The objects that each call has written since the last commit. If that fails, they may not be rolled back. */
     private final List<List<Object>> callWrites = new ArrayList<>(0);
+
+    private boolean isRolledBack;
 
     /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
@@ -172,6 +177,7 @@ public final class ForeignChanges {
 
     private void runUntracked(Runnable change) {
         applying = Thread.currentThread();
+        UndoLog paused = UndoLog.pause();
         try {
             boolean unused = state.watchList().suspend(() -> {
                 change.run();
@@ -179,6 +185,7 @@ public final class ForeignChanges {
             });
         } finally {
             applying = null;
+            UndoLog.resume(paused);
         }
     }
 
@@ -229,19 +236,34 @@ public final class ForeignChanges {
                 table.reloaded().removeDecoded(number);
             }
         });
-        boolean hasBase = isIntact || state.object().log().last() <= committedPosition;
+        boolean isExact = table.reloaded().isExact;
+        boolean hasBase = isIntact || isRolledBack() || state.object().log().last() <= committedPosition;
         LocalEdits local = new LocalEdits(
                 table,
                 state.object().types(),
                 objects,
                 patch.unfinished(),
-                this::isReported,
-                () -> hasBase ? readStored() : null,
-                isIntact);
-        if (!isIntact) {
-            local.resetWithHolders(uncommittedWrites());
+                isExact ? edits::contains : this::isReported,
+                () -> hasBase ? readStored(isRolledBack() ? committedPosition : Long.MAX_VALUE) : null,
+                !isExact && (isIntact || isRolledBack()));
+        if (!isIntact && !isExact) {
+            local.afterFailure(uncommittedWrites());
+        } else if (!isIntact && !isRolledBack()) { // A new entity has kept an id that may belong to another one by now.
+            uncommittedWrites().stream()
+                    .filter(each -> table.isNumberedAfter(each, highestCommitted))
+                    .forEach(each -> table.reloaded().addReplaced(each, table));
         }
         return new LiveParts(table, objects, constructed, returned::replaced, local);
+    }
+
+    /** Notes that a call was not committed, and is about to be rolled back. */
+    public void rollingBack() {
+        isRolledBack = true;
+    }
+
+    /** Returns whether the state has no trace of the call whose commit has failed. */
+    public boolean isRolledBack() {
+        return isRolledBack;
     }
 
     /** Returns whether a change outside of calls is known, or is found in a part that a caller holds. */
@@ -252,24 +274,51 @@ public final class ForeignChanges {
 
     /** Returns whether a part may have been changed outside of calls since the last commit. */
     public boolean hasUncommittedEdits() {
-        pending.drainOutsideWrites();
         if (state.object().isReady()) {
             findEdits();
         }
-        return !edits.isEmpty();
+        return !edits().isEmpty();
     }
 
     /** Finds the edits of the untracked parts that callers hold, before a call mixes its own writes with them. */
     public void findEdits() {
-        WatchList watched = state.watchList();
-        if (watched.hasHandedOut()) {
-            UndoLog paused = UndoLog.pause();
-            try {
-                boolean unused = watched.suspend(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
-            } finally {
-                UndoLog.resume(paused);
-            }
+        if (state.watchList().hasHandedOut()) {
+            runUntracked(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
         }
+    }
+
+    /** Returns the modifiable set of objects whose changes no undo log has reported since the last commit. */
+    public Set<Object> edits() {
+        pending.drainOutsideWrites();
+        return edits;
+    }
+
+    /** Returns the {@link #edits} of an exact store, after comparing all its untracked parts. */
+    public Set<Object> compareAll() {
+        runUntracked(() -> verifications.advance(/* fileBytes= */ Long.MAX_VALUE));
+        runUntracked(state::compareIfSmall);
+        return edits();
+    }
+
+    /**
+     * Returns the suspects that are in the state, and not known to be as they were committed. A fingerprint may also
+     * differ after a rollback. Takes time in proportion to the state, unless there are no suspects.
+     */
+    public List<Object> confirm(Set<Object> suspects) {
+        List<Object> known = suspects.stream().filter(state.table()::isKnown).toList();
+        List<Object> parts = known.isEmpty() ? known : state.having(known);
+        StoredGraph stored = parts.isEmpty() || highestCommitted == 0 ? null : readStored(committedPosition);
+        if (stored != null) {
+            var base = new LiveComparison(stored, state.object().types(), state.table(), /* objects= */ null);
+            parts.removeIf(each -> !base.hasRecord(state.table().number(each))); // Only its holder can be edited.
+            runUntracked(() -> parts.removeIf(each -> base.isEqual(state.table().number(each), each)));
+        }
+        return parts;
+    }
+
+    /** Returns whether an object has been a part of a committed state. */
+    public boolean isCommitted(Object part) {
+        return state.table().isKnown(part) && !state.table().isNumberedAfter(part, highestCommitted);
     }
 
     /** Returns the objects that calls have written since the last commit. */
@@ -278,13 +327,12 @@ public final class ForeignChanges {
     }
 
     private boolean isReported(Object part) {
-        pending.drainOutsideWrites();
-        return (edits.isKnown() && edits.has(part))
+        return edits().contains(part)
                 || (pending.changed().isKnown() && pending.changed().has(part));
     }
 
-    /** Reads the stored state that this process has reached; null if its files are no longer available. */
-    private @Nullable StoredGraph readStored() {
+    /** Reads the stored state; null if its files are no longer available, or it is beyond a journal position. */
+    private @Nullable StoredGraph readStored(long until) {
         ObjectContext object = state.object();
         StoredGraph[] graph = {new StoredGraph()};
         EncodedRecords.Taker add = (type, bytes) -> graph[0].record(type, bytes);
@@ -295,9 +343,13 @@ public final class ForeignChanges {
             LoggedCheckpoints log =
                     new LoggedCheckpoints(source.logged(), base, () -> graph[0] = new StoredGraph(), add);
             // The records of a declined catch-up may be missing, but the parts that they have changed are known.
-            source.read(base.position(), log);
+            try {
+                source.read(base.position(), log);
+            } catch (StoreException unreadableTail) {
+                // The records of a failed commit are gone. The position shows whether any other is missing.
+            }
             long required = Math.min(committedPosition, pending.baseline().position());
-            return log.gap() == 0 && log.position() >= required ? graph[0] : null;
+            return log.gap() == 0 && log.position() >= required && log.position() <= until ? graph[0] : null;
         } catch (StoreException | StateReadException unavailable) {
             return null;
         }

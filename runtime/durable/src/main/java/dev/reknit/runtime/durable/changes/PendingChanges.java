@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -101,7 +102,7 @@ public final class PendingChanges {
 
     /** In a shared store, the parts that were changed outside of calls since the last commit to the database. */
     @Nullable
-    ChangedParts uncommittedEdits;
+    Set<Object> uncommittedEdits;
 
     /** In a shared store, the objects that each call has written since then. */
     @Nullable
@@ -167,7 +168,7 @@ public final class PendingChanges {
 
     void noteEdit(Object part) {
         if (uncommittedEdits != null) {
-            uncommittedEdits.changed(part);
+            uncommittedEdits.add(part);
         }
     }
 

@@ -200,7 +200,8 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Joins the thread's database transaction, except in a factory: no rollback undoes a construction. */
     @Override
     public void joinTransaction(CheckpointGate method) {
-        if (context.isReady() && !Activation.isActive()) {
+        // A shared object is not ready while another thread reloads it.
+        if ((context.isReady() || context.reloads()) && !Activation.isActive()) {
             transactions().join(method);
         }
     }

@@ -18,6 +18,7 @@ import dev.reknit.runtime.durable.shared.SharedHome;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import java.util.HashMap;
@@ -72,9 +73,10 @@ final class Homes implements OtherStores {
         // Either this throws, or close() waits for this monitor, and finds the new home.
         StoreClosings.of(environment).checkNotClosing(name);
         SharedStore store = stores.get().shared(name, loader);
+        StoreSettings settings = stores.get().settings(name, loader);
         return store == null
                 ? local(name, loader)
-                : shared.computeIfAbsent(name, same -> new SharedHome(name, store, environment, this, assembly));
+                : shared.computeIfAbsent(name, same -> new SharedHome(settings, store, environment, this, assembly));
     }
 
     boolean isReplicated(DurableClass type) {

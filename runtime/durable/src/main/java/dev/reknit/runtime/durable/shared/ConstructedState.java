@@ -220,7 +220,7 @@ final class ConstructedState {
 
     /** Returns the classes of the parts that are saved field by field. */
     private static List<Class<?>> classesSavedByField(UnsavedState state) {
-        return ObjectCopy.foreignChanges(state).classes();
+        return state.foreign(UnsavedFields.INDEPENDENT).classes();
     }
 
     private void resetCachesOfParts(
@@ -282,7 +282,7 @@ final class ConstructedState {
     }
 
     /** Returns whether a class has {@code @AfterRecovery} methods, which may rebuild its caches. */
-    private static boolean hasAfterRecovery(Class<?> type) {
+    static boolean hasAfterRecovery(Class<?> type) {
         return Settling.of(type).hasCallbacks();
     }
 

@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * The edited parts that reloads have replaced, so that only callers have them. No later reload resets such a part, so
- * it keeps the writes of a call whose commit fails. This class rejects the repetition of that call, which would apply
- * them twice. Guarded by the object's lock.
+ * it keeps the writes of a call whose outcome is unknown. This class rejects the repetition of that call, which would
+ * apply them twice. Guarded by the object's lock.
  */
 final class DetachedParts {
     private final Set<Object> detached = weakIdentitySet();

@@ -7,7 +7,6 @@ import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +57,14 @@ final class ObjectCopy {
     private static final long MIN_CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final SharedHome home;
-    private final Object self;
+    final Object self;
     /** The {@link SharedObject}, which is attached to each successive {@link DurableObject}. */
-    private final ObjectExtension extension;
+    private final SharedObject extension;
     /** What the constructor has left in the object, which a reload restores before it recovers the state. */
     private final ConstructedState constructed;
+
+    /** Null unless the store is exact. */
+    final @Nullable ExactParts exact;
 
     private volatile DurableObject durable;
 
@@ -87,6 +90,9 @@ final class ObjectCopy {
 
     /** Null until a failed call has caused a reload that replaces an edited part. */
     private @Nullable DetachedParts detachedParts;
+
+    /** The number of reloads that have kept an edit since the last commit. */
+    private int reloadsWithEdits;
 
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
@@ -153,7 +159,7 @@ final class ObjectCopy {
      */
     private boolean reloadedWithoutNewFile;
 
-    ObjectCopy(SharedHome home, DurableObject durable, Image image, ObjectExtension extension) {
+    ObjectCopy(SharedHome home, DurableObject durable, Image image, SharedObject extension) {
         this.home = home;
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
@@ -164,7 +170,15 @@ final class ObjectCopy {
         this.wasSaved = isSaved(durable);
         this.isPristine = !wasSaved;
         this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
+        this.exact = home.isExact && !durable.type().isOfRuntime() ? new ExactParts(this) : null;
         durable.context().extend(extension);
+        ifExact(ExactParts::guard);
+    }
+
+    void ifExact(Consumer<ExactParts> action) {
+        if (exact != null) {
+            action.accept(exact);
+        }
     }
 
     // ---- the two counters
@@ -225,6 +239,7 @@ final class ObjectCopy {
     }
 
     private void catchUpOrReload(Version version) {
+        ifExact(ExactParts::findEdits);
         boolean isIntact = !image.isDiscarded();
         if (tryCatchUp(version)) {
             reloadedWithoutNewFile = false;
@@ -233,6 +248,10 @@ final class ObjectCopy {
         reloadedWithoutNewFile = true; // Stays set if the reload fails.
         reload(version.open(), isIntact);
         reloadedWithoutNewFile = !noteNewestFile();
+        // An edit prevents catching up. One that no call follows, as that of a lazy getter, is therefore committed.
+        if (!foreignChanges().edits().isEmpty() && ++reloadsWithEdits % 2 == 0) {
+            extension.commitLater(() -> {});
+        }
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
@@ -268,7 +287,7 @@ final class ObjectCopy {
 
     /** Returns false if the records' writer declares other field types, as another version of the application may. */
     private boolean finishCatchingUp(Version version) {
-        if (!version.hasDeclarations(declarations())) {
+        if (!version.hasDeclarations(foreignChanges().declarations())) {
             return false;
         }
         foreignChanges().finish(returnedCollections);
@@ -301,16 +320,12 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    private ForeignChanges foreignChanges() {
-        return foreignChanges(durable.unsaved());
-    }
-
     /**
-     * Returns the object that applies the records of other processes to a state, and creates it on first use. A part
+     * Returns the object that applies the records of other processes to the state, and creates it on first use. A part
      * with unsaved fields prevents that, unless its class is listed as {@link UnsavedFields#INDEPENDENT} of the state.
      */
-    static ForeignChanges foreignChanges(UnsavedState state) {
-        return state.foreign(UnsavedFields.INDEPENDENT);
+    ForeignChanges foreignChanges() {
+        return durable.unsaved().foreign(UnsavedFields.INDEPENDENT);
     }
 
     // ---- reloads
@@ -331,7 +346,7 @@ final class ObjectCopy {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
         boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
-        if (!isIntact && detachedParts != null) {
+        if (!isIntact && detachedParts != null && !foreignChanges().isRolledBack()) {
             detachedParts.failed(
                     foreignChanges().uncommittedWrites(), former.unsaved().table());
         }
@@ -358,15 +373,18 @@ final class ObjectCopy {
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
             refill(former, successor, initial);
-            if (reloaded != null && foreignChanges().resumeEdits(reloaded)) {
-                losesChanges = false;
-            }
+            losesChanges &= reloaded == null || !foreignChanges().resumeEdits(reloaded);
             LocalEdits edits = replacedState == null ? null : replacedState.parts.edits();
-            noteDetached(edits == null || isIntact ? List.of() : edits.detached());
-            if (edits != null && edits.isAnyOverwritten(losesChanges)) {
+            noteDetached(edits == null || isIntact || exact != null ? List.of() : edits.detached());
+            if (exact != null) {
+                exact.reloaded();
+                losesChanges = false;
+            } else if (edits != null && edits.isAnyOverwritten(losesChanges)) {
                 ObjectContext closed = former.context(); // Each loss is reported, not only the first of the store.
                 closed.store().report(StoreCode.CHANGE_AFTER_CLOSE, closed, closed.whyNotReady());
                 losesChanges = false;
+            } else if (edits != null && edits.overwrites && isIntact) {
+                former.context().store().report(StoreCode.SHARED_CHANGE_OVERWRITTEN, former.context());
             }
             isPristine = !isSaved;
             wasSaved = isSaved;
@@ -446,6 +464,7 @@ final class ObjectCopy {
         successor.origin().succeed(former.origin());
         store.claims().claim(successor);
         durable = successor;
+        ifExact(ExactParts::guard);
         isPristine = false; // Stays cleared if the reload fails after it has begun to change the object.
     }
 
@@ -481,6 +500,7 @@ final class ObjectCopy {
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
         ForeignChanges unused = foreignChanges(); // Created now, to see the first record of a new object.
+        durable.unsaved().table().reloaded().isExact = exact != null;
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
@@ -517,11 +537,7 @@ final class ObjectCopy {
     /** Notes that the database has committed all writes of this process. */
     void committed() {
         foreignChanges().committed();
-    }
-
-    /** Returns a hash of the field types of the state's classes. */
-    int declarations() {
-        return foreignChanges().declarations();
+        reloadsWithEdits = 0;
     }
 
     /**
@@ -616,6 +632,10 @@ final class ObjectCopy {
     void endCall() {
         try {
             noteIfPart(unsavedResult);
+            // No stored state could show later that a difference is only the trace of such a call.
+            if (exact != null && (image.isDiscarded() || (hasRolledBack && !isSaved(durable)))) {
+                exact.acceptChanges();
+            }
             boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
             if (mayHaveStaleCaches) {
                 boolean isReset = resetCaches();

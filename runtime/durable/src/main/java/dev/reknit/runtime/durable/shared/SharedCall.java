@@ -4,11 +4,13 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
@@ -17,6 +19,7 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>An atomic call may lock several rows with one statement first, which {@code reserved} notes.
  *   <li>{@code add} registers each object, once it is locked and up to date.
  *   <li>In an atomic call, the participants of the changed objects call {@code send}, and later {@code committed}.
- *   <li>When the outermost call has ended, {@link #complete} commits what no participant has sent, unless the call was
- *       rolled back. In any case it then unlocks the objects.
+ *   <li>Any other call ends with {@link #commit}, whose failure still rolls it back.
+ *   <li>When the outermost call has ended, {@link #complete} commits what has not been sent, unless the call has failed.
+ *       In any case it then unlocks the objects.
  * </ol>
  *
  * <p>Rows that were sent but not committed have failed, or have an unknown outcome, so their images are discarded.
@@ -53,6 +57,8 @@ final class SharedCall implements Residence.Completion {
     private final List<Rows> rowsByStore = new ArrayList<>(1);
     /** Whether any locked object has ever been updated from the database. Only then can a part be out of date. */
     private boolean hasUpdatedObject;
+
+    private boolean hasFailed;
 
     /**
      * An object and its condition when the call locked it: the number of writes to its image, and whether it had
@@ -138,9 +144,13 @@ final class SharedCall implements Residence.Completion {
         return objects().anyMatch(each -> each.copy().durable().unsaved().has(part));
     }
 
+    /** Names the class of a part. A tracked collection has the name of the JDK class that it replaces. */
+    static String typeOf(Object part) {
+        return (part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass()).getName();
+    }
+
     private static RefusedCallException outdatedPart(Object part) {
-        Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
-        return new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
+        return new RefusedCallException("The call was rolled back: it has changed a " + typeOf(part)
                 + " that is no longer a part of its object, because another process has removed or replaced it."
                 + " Get the part again and repeat the call, or get it inside the method that changes it");
     }
@@ -176,14 +186,40 @@ final class SharedCall implements Residence.Completion {
         objects().forEach(each -> each.copy().rolledBack(isIdle.test(each.object())));
     }
 
+    @Override
+    public long hashOfExactChanges(UndoLog log) {
+        Stream<ExactParts> exact = objects().flatMap(each -> Stream.ofNullable(each.copy().exact));
+        return exact.mapToLong(each -> each.hashOfChanges(log)).sum();
+    }
+
     private Stream<SharedObject> objects() {
         return rowsByStore.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
+    }
+
+    /**
+     * A call that may be stored is not rolled back: its new entity would lose its id, and a repetition would add it
+     * twice. The next reload then resets the parts.
+     */
+    @Override
+    public void commit(@Nullable Object self, Consumer<Throwable> rollBack) {
+        try {
+            rowsByStore.forEach(Rows::commitRest);
+        } catch (Throwable failure) {
+            hasFailed = true;
+            boolean hasOwnStore = InstanceLock.isDurable(self) && objects().noneMatch(it -> it.object() == self);
+            boolean isCertain = failure instanceof RuntimeException && !(failure instanceof CommitUnknownException);
+            if (isCertain && !hasOwnStore && !rowsByStore.get(0).isCommitted) {
+                rowsByStore.forEach(Rows::rollingBack);
+                rollBack.accept(failure);
+            }
+            throw failure;
+        }
     }
 
     @Override
     public void complete(boolean isRolledBack) {
         try {
-            if (!isRolledBack) {
+            if (!isRolledBack && !hasFailed) {
                 rowsByStore.forEach(Rows::commitRest);
             }
         } finally {
@@ -264,13 +300,14 @@ final class SharedCall implements Residence.Completion {
         /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
         private void completeRow(Locked locked) {
             SharedObject object = locked.object;
+            object.copy().ifExact(exact -> exact.beforeCommit(UndoLog.current()));
             boolean isRemoved = object.isRemovedByThisThread();
             if (isRemoved) {
                 writeRemoval(locked);
             }
             locked.image.describe(
                     isRemoved ? Set.of() : object.outboxesWithMessages(),
-                    object.copy().declarations());
+                    object.copy().foreignChanges().declarations());
         }
 
         private void writeRemoval(Locked locked) {
@@ -278,6 +315,13 @@ final class SharedCall implements Residence.Completion {
             CheckpointDirectory.appendResets(
                     locked.image.store(), List.of(locked.object.copy().durable().identity()));
             transaction.remove(locked.image);
+        }
+
+        /** Notes that the call is about to be rolled back, which may follow a failed commit. */
+        void rollingBack() {
+            if (isSent) {
+                objects.forEach(each -> each.object.copy().foreignChanges().rollingBack());
+            }
         }
 
         /** Notes that the unit has committed. */

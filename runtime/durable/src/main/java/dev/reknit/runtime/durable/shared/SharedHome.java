@@ -37,6 +37,7 @@ import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.SharedStore.Ownership;
 import dev.reknit.runtime.store.SharedStore.Request;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.StoreView;
@@ -97,6 +98,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final ObjectAssembly assembly;
     private final String name;
     private final SharedStore store;
+    final boolean isExact;
     private final Environment environment;
     private final StoreContext.Monitoring monitoring;
     private final Map<Identity, Owned> ownedObjects = new ConcurrentHashMap<>();
@@ -116,6 +118,9 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     /** The names of the classes that were checked for transient fields that are never reset. */
     private final Set<String> checkedForCaches = ConcurrentHashMap.newKeySet();
+
+    /** The names of the classes whose edits outside of calls have been logged. */
+    final Set<String> editedClasses = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
@@ -150,10 +155,15 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     public SharedHome(
-            String name, SharedStore store, Environment environment, OtherStores others, ObjectAssembly assembly) {
+            StoreSettings settings,
+            SharedStore store,
+            Environment environment,
+            OtherStores others,
+            ObjectAssembly assembly) {
         this.others = others;
         this.assembly = assembly;
-        this.name = name;
+        this.name = settings.name();
+        this.isExact = settings.isExact();
         this.store = store;
         this.environment = environment;
         this.monitoring = new StoreContext.Monitoring(new StoreMeters(
@@ -621,6 +631,10 @@ public final class SharedHome extends StoreHome implements Viewed {
     public void drain(GracePeriod grace) {
         ownedObjects.values().forEach(each -> each.store.drain(grace));
         liveCopies().forEach(each -> grace.afterCall(each.copy().durable().context(), () -> {}));
+        saveEdits();
+    }
+
+    private void saveEdits() {
         liveCopies()
                 .map(each -> each.request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                         .handle((done, reported) -> true))
@@ -631,6 +645,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** Closes and releases all objects, after {@link #drain}. */
     @Override
     public void close() {
+        saveEdits(); // Those that were made while other stores were drained.
         closed = true;
         List<ObjectCopy> open = liveCopies().map(SharedObject::copy).toList();
         open.forEach(ObjectCopy::beginClosing);

@@ -3,13 +3,19 @@ package dev.reknit.runtime.durable.shared;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.ForeignChanges;
+import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
 import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StagedParticipant;
+import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
@@ -19,9 +25,15 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.write.ReloadedParts;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.TouchLog;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.time.Nanos;
@@ -101,6 +113,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private volatile @Nullable DurableObject committedRecovery;
 
+    /** Counts the suspected edits since the last warning. Each costs a search, so ever fewer are examined. */
+    private long suspects;
+
     SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
         this.home = home;
         this.store = store;
@@ -147,18 +162,40 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
                 limitNanos,
                 remainingNanos -> call.in(store).transaction().lock(subject, copy.image(), remainingNanos));
         takeLock.run();
+        copy.ifExact(ExactParts::findEdits);
         if (!copy.hasEnded() && !version.isIn(copy.image())) {
             boolean isUpdated = copy.update(version);
             assert isUpdated : "a locked version is readable";
         }
         copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
-            ObjectCopy.foreignChanges(copy.durable().unsaved()).findEdits();
+            ForeignChanges changes = copy.foreignChanges();
+            changes.findEdits();
+            if (copy.exact != null && Residence.Completion.current() == call) { // Not for the runtime's own work.
+                copy.exact.beforeCall();
+            } else if (copy.exact == null && hasUnlogged()) {
+                changes.edits().stream().filter(changes::isCommitted).forEach(each -> reportEdit(each, changes));
+            }
             SharedCall.Rows callRows = call.in(store);
             callRows.add(this, version, copy.image());
             rows = callRows;
             holder = Thread.currentThread();
             copy.beginChanges();
+        }
+    }
+
+    /** Logs the first edit of each class, and has a rollback of this thread's transaction log that the edit stays. */
+    private void reportEdit(Object part, ForeignChanges changes) {
+        ObjectContext context = copy.durable().context();
+        String type = SharedCall.typeOf(part);
+        boolean isSearched = !home.editedClasses.contains(type) && (++suspects < 8 || Long.bitCount(suspects) == 1);
+        if (isSearched && !changes.confirm(Set.of(part)).isEmpty() && home.editedClasses.add(type)) {
+            suspects = 0;
+            context.store().report(StoreCode.SHARED_EDIT_OUTSIDE_CALL, context, type);
+        }
+        if (home.editedClasses.contains(type)) {
+            Runnable report = () -> context.store().report(StoreCode.SHARED_EDIT_NOT_ROLLED_BACK, context);
+            Deciders.of(home.environment()).onRollback(report);
         }
     }
 
@@ -282,6 +319,23 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void returned(Object result) {
         copy.returnedByCall(result);
+        if (isExact() && HeldLocks.current() instanceof AtomicUnit unit && !unit.isCalling()) {
+            // The caller may have begun before its transaction's first call, and then runs without barriers.
+            TouchLog.passing(result, /* callee= */ null, UndoLog.current());
+        }
+    }
+
+    @Override
+    public boolean mayAdd(Object entity) {
+        UnsavedState state = copy.durable().unsaved();
+        return (entity instanceof Marked || ReloadedParts.isUnwoven(entity))
+                && !state.table().isKnown(entity)
+                && state.object().types().isSubtypeOfAllowed(entity.getClass());
+    }
+
+    @Override
+    public boolean isExact() {
+        return copy.exact != null;
     }
 
     /** Returns whether the state may have changes that no journaled call has made, and that no record has yet. */
@@ -383,8 +437,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     /**
-     * Commits, in the background, the outcome record that a two-phase transaction has appended after it ended, and then
-     * runs a task. Any later call would also commit that record.
+     * Commits, in the background, what the next call would commit, and then runs a task. That is an edit outside of
+     * calls, or the outcome record that a two-phase transaction has appended after it ended.
      */
     void commitLater(Runnable then) {
         BACKGROUND.execute(() -> {
@@ -404,6 +458,17 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     // ---- reads, which lock no row (MovableObject)
+
+    @Override
+    public boolean locksForQuery(Class<?> resultType) {
+        if (copy.exact == null || !CopyRules.mayBeMutable(resultType) || Activation.isActive()) {
+            return false;
+        }
+        Deciders databases = Deciders.of(home.environment());
+        // A transaction cannot begin within a call that is not atomic.
+        boolean mayJoin = UndoLog.isOutside() && copy.durable().type().joinsTransactions(home.environment());
+        return HeldLocks.current() != null || (mayJoin && databases.isInWritingTransaction());
+    }
 
     @Override
     public @Nullable Object read(Getter getter) throws Throwable {
@@ -563,6 +628,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void factoryReturned() {
         copy.constructed().factoryReturned();
+        copy.ifExact(exact -> copy.betweenReloads(exact::acceptChanges));
     }
 
     @Override

@@ -161,6 +161,7 @@ final class SharedParticipant implements RowParticipant {
     @Override
     public void takeBack(AtomicUnit unit) {
         recordWriter.takeBack(unit);
+        rows.rollingBack();
     }
 
     /** Called if the outcome is unknown. The next use reloads the object, and so finds the outcome. */

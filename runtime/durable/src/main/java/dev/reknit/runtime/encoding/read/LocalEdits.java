@@ -37,9 +37,15 @@ public final class LocalEdits {
 
     private final Set<Object> reset = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
-    // PartReuse sets these three fields.
+    /** Set by {@link #afterFailure}. */
+    boolean detachesAll;
+
+    // PartReuse sets these four fields.
 
     final List<Object> detached = new ArrayList<>(0);
+
+    /** Whether a caller keeps an edit that lacks a change of another process, and erases it if it is saved. */
+    public boolean overwrites;
 
     /** Whether the load resets an edited part or its holder, instead of replacing it. */
     boolean resetsPart;
@@ -91,10 +97,11 @@ public final class LocalEdits {
     }
 
     /**
-     * Gives up the edits of the parts that lead to the writes of a failed call. If such a part were replaced, a caller
-     * would still have those writes, and a repeated call would apply them twice.
+     * Has the load replace the edited parts, since the request of a failed call may make its edit again. Those that lead
+     * to the given writes are reset instead, so that a repeated call can change them, and does so only once.
      */
-    public void resetWithHolders(List<Object> written) {
+    public void afterFailure(List<Object> written) {
+        detachesAll = true;
         Map<Object, List<Object>> holders = new IdentityHashMap<>();
         Deque<Object> pending = new ArrayDeque<>(written.isEmpty() ? List.of() : objects.values());
         pending.forEach(each -> holders.put(each, new ArrayList<>(1)));
@@ -156,7 +163,7 @@ public final class LocalEdits {
             return Edit.NONE; // The object had already left the state.
         }
         if (earlier != null && later != null && canStay && later.hasSameRecord(earlier, number, part)) {
-            return Edit.LOCAL;
+            return isReset(part) ? Edit.RESET : Edit.LOCAL;
         }
         if (!isWritten || (earlier != null && earlier.isEqual(number, part))) {
             return Edit.NONE;

@@ -1,11 +1,14 @@
 package dev.reknit.runtime.encoding.write;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReloadedParts {
     private final NumberSet decoded = new NumberSet();
+
+    /** Whether the graph is in a store with {@code shared = exact}. */
+    public boolean isExact;
 
     /**
      * Maps each replaced object to its former number, which its successor has taken over. The keys are held weakly and
@@ -78,6 +84,14 @@ public final class ReloadedParts {
                     && replaced.putIfAbsent(next, table.number(next)) == null) {
                 table.forEachCompared(next, toVisit::add);
             }
+        }
+    }
+
+    /** Keeps a part of an earlier state out of an exact store, since it may have a rejected edit or lack a change. */
+    public void checkAdded(Object part) {
+        if (isExact && (isReplaced(part) || Keeper.isOrphan(part)) && !FixedObjects.isFixed(part)) {
+            throw new RefusedCallException("The call was rolled back: it would store an outdated "
+                    + part.getClass().getTypeName() + ". Get and change the part in one transaction, or change a copy");
         }
     }
 
