@@ -70,7 +70,7 @@ class FilterBodyTest {
         start();
         Iterator<String> source = List.of("a", "b", "c", "d").iterator();
         Flux<String> once = Flux.fromIterable(() -> source);
-        assertThat(put(1, stream(once, once))).isEqualTo("502 [a]");
+        assertThat(put(ALL, stream(once, once))).isEqualTo("502 [abcd]");
         assertThat(put(ALL, (message, inserting) -> {
                     message.getHeaders().setContentLength(2);
                     return stream(Flux.just("ab"), Flux.empty()).insert(message, inserting);
@@ -88,6 +88,22 @@ class FilterBodyTest {
 
         assertThatThrownBy(() -> put("localhost", ALL, stream(Flux.just("a"), Flux.never())))
                 .hasCauseInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void streamThatDiffers_isSentWithAWarning_unlessTheRenewedPartsAreListed() {
+        BodyInserter<?, ? super ClientHttpRequest> salted = stream(Flux.just("salt10", "a"), Flux.just("salt9", "a"));
+        start();
+
+        assertThat(put(ALL, salted)).isEqualTo("200 [salt10a, salt9a]");
+        assertThat(events.withCode(SpringCode.SPRING_RETRY_BODY_UNVERIFIED)).hasSize(1);
+
+        stop();
+        start("reknit.http.renewed-headers=Authorization");
+        Iterator<String> source = List.of("a", "b", "c", "d").iterator();
+        Flux<String> once = Flux.fromIterable(() -> source);
+
+        assertThat(put(1, stream(once, once))).isEqualTo("502 [a]");
     }
 
     @Test

@@ -6,7 +6,6 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.client.reactive.ClientHttpRequest;
@@ -16,8 +15,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * Sends a body that a filter supplies, and compares it with what an earlier attempt has sent. A source that can be read
- * only once yields its remainder in a retry, and a server would take that for the whole if the request announces no
- * length. Such a request is therefore aborted if its bytes differ. Only the serial signals of the body change the state.
+ * only once yields its remainder in a retry. The request is aborted if a stream yields nothing, or a body ends before its
+ * announced length. Any other difference may be intended, and is only logged. Only the serial signals of the body
+ * change the state.
  */
 final class FilterBody extends ClientHttpRequestDecorator {
     private final RecordedBody ofCaller;
@@ -25,12 +25,11 @@ final class FilterBody extends ClientHttpRequestDecorator {
     private final Runnable warning;
     private final CRC32 checksum = new CRC32();
     private long compared;
-    private boolean differs;
 
     /** Null until the body is read. */
     volatile @Nullable Progress progress;
 
-    /** Whether this is a retry whose stream has failed, or was not the earlier one. */
+    /** Whether this is a retry whose stream has failed, or has ended early. */
     volatile boolean isAborted;
 
     /** The bytes that an attempt has read so far, without the boundaries of parts. */
@@ -73,24 +72,20 @@ final class FilterBody extends ClientHttpRequestDecorator {
 
     private Flux<DataBuffer> read(Publisher<? extends DataBuffer> body) {
         long announced = getHeaders().getContentLength();
-        boolean mustBeSame = announced < 0 && !(body instanceof Mono);
+        boolean isOpenStream = announced < 0 && !(body instanceof Mono);
         return Flux.<DataBuffer>from(body)
                 .doOnSubscribe(subscription -> progress = new Progress(0, 0, false))
                 .doOnNext(buffer -> {
-                    if (!mustBeSame || !isBoundary(buffer)) {
+                    if (!isOpenStream || !isBoundary(buffer)) {
                         try (DataBuffer.ByteBufferIterator chunks = buffer.readableByteBuffers()) {
                             chunks.forEachRemaining(this::add);
                         }
-                    }
-                    if (mustBeSame && differs) {
-                        DataBufferUtils.release(buffer);
-                        throw new IllegalStateException("The request body differs in a retry");
                     }
                 })
                 .doOnComplete(() -> {
                     progress = new Progress(compared, checksum.getValue(), true);
                     if (earlier != null && !earlier.equals(progress)) {
-                        if (compared < (mustBeSame ? earlier.length : announced)) {
+                        if (compared < (isOpenStream ? Math.min(1, earlier.length) : announced)) {
                             throw new IllegalStateException("The request body ended early in a retry");
                         }
                         warning.run();
@@ -99,15 +94,8 @@ final class FilterBody extends ClientHttpRequestDecorator {
                 .doOnError(failure -> isAborted = earlier != null);
     }
 
-    /** Compares the checksums where the earlier reading has ended, which may be within this chunk. */
     private void add(ByteBuffer chunk) {
-        long missing = earlier == null ? -1 : earlier.length - compared;
         compared += chunk.remaining();
-        if (earlier != null && missing >= 0 && missing <= chunk.remaining()) {
-            checksum.update(chunk.slice().limit((int) missing));
-            differs |= checksum.getValue() != earlier.checksum || (earlier.isComplete && compared > earlier.length);
-            chunk.position(chunk.position() + (int) missing);
-        }
         checksum.update(chunk);
         progress = new Progress(compared, checksum.getValue(), false);
     }
