@@ -93,6 +93,7 @@ final class DirtyChecks extends Operands {
         if (isNew(object) || !isInitialized(object)) {
             super.visitFieldInsn(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
+            beforeAssignment(descriptor);
             putAndKeep(owner, name, descriptor);
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.OPEN_FIELDS, "wrote", "(Ljava/lang/Object;)V", false);
         } else {
@@ -116,6 +117,8 @@ final class DirtyChecks extends Operands {
             BarrierEmitter.copyTargetToTop(mv, Type.getType(descriptor).getSize());
             mv.visitLdcInsn(declaring.bitOf(logged));
             callGenerated(declaring, owner, Names.WROTE, "I");
+        } else if (codeKind != Code.IN_SCOPES) {
+            beforeAssignment(descriptor);
         }
         putAndKeep(owner, name, descriptor);
         boolean isCopiedField = logged == null;
@@ -126,6 +129,12 @@ final class DirtyChecks extends Operands {
         boolean isCoveredByOpenScope = mayRunInScope && !isNew(object);
         mv.visitInsn(isCoveredByOpenScope ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
         callGenerated(declaring, owner, Names.WROTE, "Z");
+    }
+
+    /** Emits the barrier by which the owner of an object can reject a field write. */
+    private void beforeAssignment(String descriptor) {
+        BarrierEmitter.copyTargetToTop(mv, Type.getType(descriptor).getSize());
+        mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.FIELD_WRITERS, "assigning", "(Ljava/lang/Object;)V", false);
     }
 
     /** Returns whether other code may have seen an object. */

@@ -230,7 +230,7 @@ final class ObjectSavepoints {
         UndoPoint objects = unit.setUndoPoint();
         if (objects != null) {
             points.add(new Point(expected, objects, unit.savepoint(), owner));
-            recorded = progress();
+            recorded = owner != null && objects.copyPartsInUse() ? null : progress();
         }
     }
 

@@ -60,16 +60,14 @@ class ExactStoreTest extends TwoBookingNodes {
         List<Object> all = here.collections();
         String before = all.toString();
 
-        for (int i = 0; i < all.size(); i++) {
-            Object each = here.collections().get(i);
+        for (Object each : all) {
             Runnable addition = each instanceof Map
                     ? () -> ((Map<Integer, Integer>) each).put(7, 7)
                     : () -> ((Collection<Integer>) each).add(7);
             assertRefused(here.unlocked(addition));
             assertRefused(addition);
-            // After a rejected change, a checkpoint in the background may replace the collection at any time.
-            Object again = here.collections().get(i);
-            assertRefused(again instanceof Map<?, ?> map ? map::clear : ((Collection<?>) again)::clear);
+            assertRefused(each instanceof Map<?, ?> map ? map::clear : ((Collection<?>) each)::clear);
+            assertThat(all).hasToString(before);
         }
         save();
 
@@ -192,7 +190,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @ParameterizedTest
     @EnumSource
-    void editOfANewEntity_isUndoneByASavepoint(Kind kind) {
+    void editOfANewEntity_isUndoneByASavepoint_andByAFailedCall(Kind kind) {
         start("exact", kind);
         Booking added = here.create(kind);
         Runnable edit = here.addition(added, 5);
@@ -200,9 +198,61 @@ class ExactStoreTest extends TwoBookingNodes {
         transaction(false, true, () -> {
             save(added);
             transaction(TransactionDefinition.PROPAGATION_NESTED, false, false, edit);
+            assertThatThrownBy(here.unlocked(() -> {
+                        edit.run();
+                        throw new ArithmeticException();
+                    })::run)
+                    .isInstanceOf(ArithmeticException.class);
         });
 
         assertCredits(100, 100, 100, 100);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void editByUnwovenCode_ofAPartFromBeforeASavepoint_isUndone(Kind kind) {
+        start("exact", kind);
+        Booking added = here.create(kind);
+
+        transaction(false, true, () -> {
+            save(added);
+            Booking found = here.find(1);
+            Booking unchanged = here.find(2);
+            found.add(1);
+            for (boolean commits : List.of(false, true, false)) {
+                transaction(TransactionDefinition.PROPAGATION_NESTED, false, commits, () -> {
+                    added.add(5);
+                    found.add(5);
+                    unchanged.add(5);
+                });
+            }
+        });
+
+        assertCredits(106, 105, 100, 105);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void innerTransaction_cannotMakeTheFirstEditOfAPart(Kind kind) {
+        start("exact", kind);
+
+        assertThatThrownBy(() -> transaction(false, true, () -> {
+                    Booking held = here.find(1);
+                    transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, false, false, () -> held.add(1));
+                }))
+                .hasStackTraceContaining("cannot commit apart");
+
+        assertCredits(100, 100, 100);
+    }
+
+    @Test
+    void writeOfAPublicField_throwsBeforeItChangesAnything() {
+        start("exact", Kind.OPEN);
+        Booking held = here.find(1);
+
+        assertRefused(() -> held.setId(9L));
+
+        assertThat(held.id()).isOne();
     }
 
     @Test
@@ -229,16 +279,16 @@ class ExactStoreTest extends TwoBookingNodes {
     }
 
     @Test
-    void collectionWrittenDuringAnotherCall_isStoredByNeither() {
+    void collectionWrittenDuringAnotherCall_doesNotAffectThatCall() {
         start("exact", Kind.WOVEN);
         List<?> held = (List<?>) here.collections().get(0);
 
-        assertRefused(() -> here.atomically(() -> {
+        here.atomically(() -> {
             held.remove(0);
             assertThatThrownBy(one.start(() -> held.remove(0))::join).hasCauseInstanceOf(RefusedCallException.class);
-        }));
+        });
 
-        assertThat(here.collections().get(0)).isEqualTo(List.of(1, 2, 3));
+        assertThat(there.collections().get(0)).isEqualTo(List.of(2, 3));
     }
 
     @ParameterizedTest

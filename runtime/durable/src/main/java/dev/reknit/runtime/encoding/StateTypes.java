@@ -389,7 +389,7 @@ public final class StateTypes {
     /** Returns whether a loaded class is, extends or implements an allowed class. */
     @Internal
     public boolean isSubtypeOfAllowed(Class<?> type) {
-        return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
+        return byName.get(type.getName()) == type || byName.values().stream().anyMatch(it -> it.isAssignableFrom(type));
     }
 
     /** Loads a class, and admits it with the classes that it declares, if it is allowed and can be saved. */

@@ -17,4 +17,10 @@ public interface UndoPoint {
 
     /** Ends this savepoint and all later ones, and keeps the changes. Does nothing while a later call is running. */
     void release();
+
+    /**
+     * Copies the untracked parts that the transaction has obtained before this new savepoint, if an exact store lets
+     * code without barriers edit them. Returns whether there are any; no progress of the transaction shows such an edit.
+     */
+    boolean copyPartsInUse();
 }

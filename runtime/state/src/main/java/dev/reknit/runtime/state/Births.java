@@ -72,7 +72,7 @@ public final class Births {
 
     /** Returns whether a write to an object with this birth or stamp needs no entry. */
     public static boolean isNew(Marked object, long birth, UndoLog log) {
-        ScopeSlot.checkWrite(object, /* isWritten= */ false); // Every logged write asks this method first.
+        ScopeSlot.checkWrite(object); // Every logged write asks this method first.
         return birth >= BORN && log.births.isNewElseNote(object, birth);
     }
 

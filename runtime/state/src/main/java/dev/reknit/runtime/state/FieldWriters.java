@@ -53,10 +53,9 @@ public final class FieldWriters {
 
     /** Called before code that logs nothing writes a field. Throws if the object's owner forbids the write. */
     public static void assigning(@Nullable Object object) {
-        if (ScopeSlot.hasWriteGuards
-                && object instanceof Marked part
-                && ScopeSlot.checkWrite(part, /* isWritten= */ false)) {
-            TouchLog.writing(part, UndoLog.current()); // The method may have begun before its transaction's first call.
+        if (ScopeSlot.checkWrite(object)) {
+            // The method may have begun before its transaction's first call.
+            TouchLog.writing(object, UndoLog.current());
         }
     }
 

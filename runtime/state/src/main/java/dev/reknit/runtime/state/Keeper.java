@@ -299,7 +299,6 @@ public abstract class Keeper {
 
     /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */
     public static void written(Marked object) {
-        ScopeSlot.checkWrite(object, /* isWritten= */ true);
         Keeper owner;
         long mark;
         synchronized (markLock(object)) {
@@ -363,7 +362,6 @@ public abstract class Keeper {
      * this after the change: the notification may trigger a checkpoint, which would miss a later change.
      */
     public static void written(Marked collection, @Nullable Object key) {
-        ScopeSlot.checkWrite(collection, /* isWritten= */ true);
         Keeper keeper = isShared(collection) ? null : of(collection);
         if (keeper != null && UndoLog.isRollingBack(keeper)) {
             return;

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -94,12 +93,12 @@ public interface Residence {
     }
 
     /**
-     * Has a check run at the writes to a keeper's tracked parts, for as long as the caller refers to it.
+     * Has a check run before the writes to a keeper's tracked parts, for as long as the caller refers to it.
      *
-     * @param check receives the part, and whether it has already changed; throws to reject the write
+     * @param check receives the part, and throws to reject the write
      */
     @Internal
-    static void guardWrites(Keeper keeper, BiConsumer<Object, Boolean> check) {
+    static void guardWrites(Keeper keeper, Consumer<Object> check) {
         WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
         ScopeSlot.hasWriteGuards = true;
     }

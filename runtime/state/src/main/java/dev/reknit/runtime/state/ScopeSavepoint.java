@@ -1,6 +1,9 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.UndoPoint;
+import dev.reknit.runtime.state.codecs.PartLayout;
+import java.util.Objects;
+import java.util.Set;
 
 /**
  * A savepoint within a transaction, to which the objects in memory can be rolled back. It is implemented as a nested
@@ -56,6 +59,20 @@ final class ScopeSavepoint implements UndoPoint {
     @Override
     public boolean isOpen() {
         return depth < log.depth() && log.scope(depth).savepoint() == this;
+    }
+
+    @Override
+    public boolean copyPartsInUse() {
+        LogScope own = log.scope(depth);
+        for (int i = 0; ScopeSlot.hasWriteGuards && log.completion != null && i < depth; i++) {
+            LogScope outer = log.scope(i);
+            outer.withTouches(theirs -> theirs.all().stream()
+                    .filter(each -> each.certain && each.unlocked == null && CopyRules.isCopied(each.object))
+                    .map(each -> each.object)
+                    .forEach(part -> own.touches().add(part, PartLayout.of(part).forWalk(part), /* certain= */ true)));
+            Objects.requireNonNullElse(outer.copied, Set.of()).forEach(each -> UndoLog.reach(each, log));
+        }
+        return ScopeSlot.hasWriteGuards && (own.touches != null || own.copied != null);
     }
 
     private boolean canEnd() {

@@ -166,8 +166,8 @@ public final class ScopeSlot {
         return (int) thread.getId() & (COUNT - 1);
     }
 
-    /** As {@link WriteGuard#check}, without loading that class. Within a scope, only the check before a write counts. */
-    static boolean checkWrite(Marked object, boolean isWritten) {
-        return hasWriteGuards && (!isWritten || UndoLog.isOutside()) && WriteGuard.check(object, isWritten);
+    /** As {@link WriteGuard#check}, without loading that class. */
+    static boolean checkWrite(@Nullable Object object) {
+        return hasWriteGuards && object instanceof Marked part && WriteGuard.check(part);
     }
 }

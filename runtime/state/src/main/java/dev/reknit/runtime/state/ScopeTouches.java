@@ -274,12 +274,6 @@ final class ScopeTouches {
         return byObject.containsKey(object);
     }
 
-    /** Returns whether a rollback treats an object as a part. */
-    boolean isCertain(Object object) {
-        Touch touch = byObject.get(object);
-        return touch != null && touch.certain;
-    }
-
     boolean hasOnlyStaleCopy(Object object) {
         return hasAnyCopy(object) && findUnlessStale(object) == null;
     }

@@ -23,6 +23,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -240,43 +241,37 @@ final class Touches {
     /**
      * Copies an untracked object that a call may add to its shared receiver, such as a new order of an unwoven class. It
      * is a part once a record has it, so a failed commit restores it. If the order kept its id, a repetition could replace
-     * another order. In an exact store, every rollback restores it.
+     * another order. If the thread has locked an object of an exact store, every rollback restores it.
      */
     void touchNewEntity(Object object) {
         LogScope scope = innermostScope();
         if (log.completion == null || scope.isInReadOnly || scope.hasTouched(object) || scope.hasCopied(object)) {
             return;
         }
-        Object self = scope.receiver();
-        Residence owner = self == null ? null : InstanceLock.of(self).residence();
-        if (owner != null && (owner.isExact() || CopyRules.isCopied(object)) && owner.mayAdd(object)) {
-            copyEntity(scope, object, owner.isExact());
-        } else if (isRestoredByEnclosing(scope, object) && !isKnownPart(object)) {
-            copyEntity(scope, object, /* isCertain= */ true); // An earlier call of the transaction has added it.
+        Residence receiver = residenceOf(scope.receiver());
+        if (ScopeSlot.hasWriteGuards && mayJoinExactState(object)) {
+            Depth depth = object instanceof Marked ? Depth.OBJECT : Depth.UNTRACKED;
+            PartWalk.Visitor copy = (part, layout, certain) -> copyIfUnowned(scope, part, certain);
+            new PartWalk(lockedStates, depth, Set.of(), copy).from(object, /* isStartAPart= */ true);
+        } else if (receiver != null && CopyRules.isCopied(object) && receiver.mayAdd(object)) {
+            copyIfUnowned(scope, object, /* isCertain= */ false);
         }
     }
 
-    private boolean isRestoredByEnclosing(LogScope scope, Object object) {
-        for (int i = 0; i < scope.depth; i++) {
-            ScopeTouches outer = log.scope(i).touches;
-            if (outer != null && outer.isCertain(object)) {
-                return true;
-            }
-        }
-        return false;
+    private boolean mayJoinExactState(Object entity) {
+        refreshLockedStates();
+        Stream<Residence> owners = lockedStates.stream().flatMap(each -> Stream.ofNullable(residenceOf(each.root())));
+        return owners.anyMatch(each -> each.isExact() && each.mayAdd(entity));
     }
 
-    /** Copies the fields of an entity. If every rollback restores it, also the untracked objects in an unwoven one. */
-    private void copyEntity(LogScope scope, Object object, boolean isCertain) {
-        PartWalk.Visitor copy = (part, layout, any) -> {
-            boolean isFree =
-                    Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty();
-            if (isFree && !scope.hasCopied(part)) {
-                scope.touches().add(part, layout.forWalk(part), isCertain);
-            }
-        };
-        Depth depth = isCertain && !(object instanceof Marked) ? Depth.UNTRACKED : Depth.OBJECT;
-        new PartWalk(lockedStates, depth, Set.of(), copy).from(object, /* isStartAPart= */ true);
+    private static @Nullable Residence residenceOf(@Nullable Object object) {
+        return object == null ? null : InstanceLock.of(object).residence();
+    }
+
+    private static void copyIfUnowned(LogScope scope, Object part, boolean isCertain) {
+        if (Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty() && !scope.hasCopied(part)) {
+            scope.touches().add(part, PartLayout.of(part).forWalk(part), isCertain);
+        }
     }
 
     // ---- touching the parts behind the views and services of libraries

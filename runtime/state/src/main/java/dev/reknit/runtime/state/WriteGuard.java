@@ -2,25 +2,21 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Lets a durable object reject the writes to its tracked parts. Thread-safe. */
 final class WriteGuard {
     /** The checks by the ids of their keepers. They outlast a keeper, whose parts have no owner during a reload. */
-    static final Cache<Long, BiConsumer<Object, Boolean>> CHECKS =
+    static final Cache<Long, Consumer<Object>> CHECKS =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private WriteGuard() {}
 
-    /**
-     * Throws if this thread must not write an object. Returns whether the object has a check.
-     *
-     * @param isWritten whether the write has already happened
-     */
-    static boolean check(Marked part, boolean isWritten) {
+    /** Throws if this thread must not write an object. Returns whether the object has a check. */
+    static boolean check(Marked part) {
         var check = Keeper.hasNumber(part) && !UndoLog.isPaused() ? CHECKS.getIfPresent(Keeper.ownerId(part)) : null;
         if (check != null) {
-            check.accept(part, isWritten);
+            check.accept(part);
         }
         return check != null;
     }

@@ -12,10 +12,8 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +34,6 @@ final class ExactParts {
     /** False while the object's factory runs. */
     private volatile boolean isInitialized;
 
-    /** The objects whose barriers have run only after the edit, until the next search. */
-    private final Queue<Object> written = new ConcurrentLinkedQueue<>();
-
     /** Whether the edit that the next reload undoes has caused an exception or an event. */
     private boolean isReported;
 
@@ -51,23 +46,14 @@ final class ExactParts {
 
     /** Guards the state that is about to be loaded. */
     void guard() {
-        BiConsumer<Object, Boolean> check = this::check;
+        Consumer<Object> check = this::check;
         checks[1] = checks[0];
         checks[0] = check;
         Residence.guardWrites(state().table().keeper(), check);
     }
 
-    private void check(Object part, boolean isWritten) {
-        if (!isInitialized || state().object().isLocked() || copy.hasEnded()) {
-            return;
-        }
-        if (isWritten) {
-            written.add(part); // Before the search, during which another thread may commit.
-        }
-        if (mayHave(part)) {
-            if (isWritten) {
-                copy.image().discard();
-            }
+    private void check(Object part) {
+        if (isInitialized && !state().object().isLocked() && !copy.hasEnded() && mayHave(part)) {
             throw refusal(part);
         }
     }
@@ -92,9 +78,6 @@ final class ExactParts {
 
     /** Discards the image if a part is edited. No call may be running. */
     void findEdits() {
-        for (Object each = written.poll(); each != null; each = written.poll()) {
-            isReported = isReported || state().has(each);
-        }
         boolean isReady = isInitialized && state().object().isReady();
         Object part = isReady ? firstPart(copy.foreignChanges().compareAll()) : null;
         if (part != null && !isReported) {
@@ -130,7 +113,6 @@ final class ExactParts {
         if (log != null && !edits.isEmpty()) {
             WrittenObjects.orCopiedSince(log, 0).forEach(edits::remove);
         }
-        edits.addAll(written);
         Object part = firstPart(edits);
         if (part != null && isInitialized) {
             isReported = true;

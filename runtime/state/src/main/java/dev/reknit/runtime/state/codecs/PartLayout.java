@@ -86,7 +86,8 @@ public record PartLayout(Role role, List<Codec<?, ?>> codecs) {
      * saved with the object, which must count as changed if any of them has changed.
      */
     public PartLayout forWalk(Object object) {
-        if (role != Role.UNWOVEN || (object instanceof Serializable && Libraries.writesContents(object.getClass()))) {
+        boolean hasInternals = role == Role.UNWOVEN && codecs.contains(InternalsCodec.INSTANCE);
+        if (!hasInternals || (object instanceof Serializable && Libraries.writesContents(object.getClass()))) {
             return this;
         }
         return new PartLayout(

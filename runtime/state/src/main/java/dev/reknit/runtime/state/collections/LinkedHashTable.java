@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.ConcurrentModificationException;
@@ -122,7 +123,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(collection());
         noteKey(key, log);
         noteValue(key, value);
         Link<K, V> link = new Link<>(this, key, value);
@@ -181,7 +182,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void clear() {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(collection());
         modCount++;
         if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
             // The undo entry takes over the old table with its links, so nothing is copied.
@@ -199,7 +200,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(collection());
         if (log != null && logsElseSave(link.key, link, log)) {
             ChainUndo.logPresent(this, link, mayMove, log);
         }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -92,7 +93,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     // ---- changes
 
     void set(Node<E> node, E item) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(list);
         if (log != null && Births.logs(list, log)) {
             log.begin(3, 0); // Three references and no numbers.
             log.put(this);
@@ -137,7 +138,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     }
 
     void clear() {
-        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : UndoLog.current();
+        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : TrackedCollection.beforeWrite(list);
         replaceRun(sentinel, null, null, sentinel, 0);
         reportChangeAtUnknownIndex();
         list.reportWrite(log);
@@ -145,7 +146,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(list);
         if (log != null && Births.logs(list, log)) {
             log.begin(5, 1); // Five references and one number.
             log.put(this);

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
@@ -76,6 +77,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
+        TrackedCollection.beforeWrite(collection);
         modCount++;
         int index = size;
         if (index == array.length) {
@@ -127,10 +129,10 @@ final class LoggedHeap<E> extends SpliceSource {
 
     /** Shortens the heap, and returns its former last element, with which the caller fills the gap. */
     private E removeLast() {
-        modCount++;
         int last = size - 1;
         E element = get(last);
         setSlot(last, null);
+        modCount++;
         size = last;
         reportSplice(last, /* removed= */ 1, /* added= */ 0);
         return element;
@@ -146,8 +148,8 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void clear() {
-        modCount++;
         saveAll();
+        modCount++;
         Arrays.fill(array, 0, size, null);
         size = 0;
         reportChangeAtUnknownIndex();
@@ -231,7 +233,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- logging and rollback
 
     private void setSlot(int index, @Nullable Object element) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(collection);
         if (log != null && Births.logs(collection, log)) {
             log.begin(2, 2); // Two references and two numbers.
             log.put(this);
@@ -247,7 +249,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     private void saveAll() {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(collection);
         if (log != null && size > 0 && Births.logs(collection, log)) {
             log.begin(2, 0); // Two references and no numbers.
             log.put(this);

@@ -119,7 +119,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public boolean add(E element) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(this);
         contents.saveBeforePut(element, log);
         return contents.report(super.add(element), element, log);
     }
@@ -136,14 +136,14 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(this);
         contents.saveBeforeChange((E) element, log);
         return contents.report(super.remove(element), element, log);
     }
 
     @Override
     public void clear() {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(this);
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
             log.begin(2, 0);
@@ -176,7 +176,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
-        UndoLog log = UndoLog.current();
+        UndoLog log = TrackedCollection.beforeWrite(this);
         contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? super.pollFirst() : super.pollLast();
         contents.reportWrite(next, log);
