@@ -51,7 +51,9 @@ public final class Freeze {
             Map.entry("shelves", Freeze::shelves),
             Map.entry("shared-shelves", freeze -> freeze.inSharedStore(freeze::shelves)),
             Map.entry("queues", Freeze::queues),
-            Map.entry("shared-queues", freeze -> freeze.inSharedStore(freeze::queues)));
+            Map.entry("shared-queues", freeze -> freeze.inSharedStore(freeze::queues)),
+            Map.entry("repairs", Freeze::repairs),
+            Map.entry("shared-repairs", freeze -> freeze.inSharedStore(freeze::repairs)));
 
     private static final Pattern ANNOTATION_PACKAGES = Pattern.compile("dev/reknit/(preset/)?\\w+\\.class");
 
@@ -384,6 +386,10 @@ public final class Freeze {
             application.run("starve blocked", "edit blocked c 1", "edit blocked d 2", "edit blocked e 9");
             application.awaitResult("index-status blocked", "BLOCKED STOPPED 3");
         }
+    }
+
+    private void repairs(String... settings) throws IOException {
+        RepairsProcess.run("write", Release.THIS_BUILD, folder, settings);
     }
 
     private interface Fixture {
