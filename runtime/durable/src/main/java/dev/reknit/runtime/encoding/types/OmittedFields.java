@@ -166,7 +166,11 @@ public final class OmittedFields {
     }
 
     private static boolean isDurable(Object object) {
-        return object.getClass().isAnnotationPresent(Checkpointed.class);
+        try {
+            return object.getClass().isAnnotationPresent(Checkpointed.class);
+        } catch (LinkageError unreadable) {
+            return false; // A library's annotation needs an absent class.
+        }
     }
 
     static boolean hasFields(Serializer serializer) {

@@ -26,8 +26,7 @@ public final class Ephemerals {
     private static final ClassValue<Boolean> TYPES = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            boolean found =
-                    type.isAnnotationPresent(Ephemeral.class) || names(type).contains(type.getName());
+            boolean found = isAnnotated(type) || names(type).contains(type.getName());
             for (Class<?> each : type.getInterfaces()) {
                 found |= includes(each);
             }
@@ -55,6 +54,14 @@ public final class Ephemerals {
         return includes(owner)
                 || (Modifier.isFinal(field.getModifiers()) && includes(field.getType()))
                 || (!names.isEmpty() && names.contains(owner.getName() + '.' + field.getName()));
+    }
+
+    private static boolean isAnnotated(Class<?> type) {
+        try {
+            return type.isAnnotationPresent(Ephemeral.class);
+        } catch (LinkageError unreadable) {
+            return false; // Another annotation needs an absent class. The type stays state, so nothing is lost.
+        }
     }
 
     private static boolean isDeclarable(Class<?> type) {
