@@ -29,10 +29,12 @@ public final class EphemeralTypes {
     /** The class that declares a field. Other class files are read only once the field's role is needed. */
     public record Declarer(EphemeralTypes types, String name) {
         boolean excludes(FieldModel field) {
-            Type type = Type.getType(field.descriptor());
+            String descriptor = field.descriptor();
             return types.includes(name)
-                    || types.names().contains(name.replace('/', '.') + '.' + field.name())
-                    || (field.isFinal() && type.getSort() == Type.OBJECT && types.includes(type.getInternalName()));
+                    || (!types.names().isEmpty() && types.names().contains(name.replace('/', '.') + '.' + field.name()))
+                    || (field.isFinal()
+                            && descriptor.startsWith("L")
+                            && types.includes(Type.getType(descriptor).getInternalName()));
         }
     }
 

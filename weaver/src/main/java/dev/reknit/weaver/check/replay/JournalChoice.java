@@ -193,9 +193,12 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                     + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
         }
 
-        if (UnsupportedState.hasObstacleInLibrary(durable)) {
-            return null; // Replay would hide it from the runtime's check, and the journal would grow without end.
-        }
+        // Replay would hide a library's obstacle from the runtime's check, and the journal would grow without end.
+        String reason = unsaveableState(durable, state);
+        return reason == null || UnsupportedState.hasObstacleInLibrary(durable) ? null : reason;
+    }
+
+    private static @Nullable String unsaveableState(Subject durable, List<ClassModel> state) {
         for (ClassModel each : state) {
             boolean isDurableOrSuperclass = durable.types().is(durable.type().name(), each.name());
             boolean hasSerializedForm =

@@ -77,6 +77,7 @@ public final class DurableCheck {
             for (String name : subtypes.apply(pending.get(i))) {
                 at.index()
                         .find(name)
+                        .filter(each -> !all.declared().contains(name)) // Otherwise its state is already included.
                         .filter(each -> !at.index().ephemerals().includes(name))
                         .ifPresent(each -> {
                             StateTypes more = StateTypes.of(each, at.index());
