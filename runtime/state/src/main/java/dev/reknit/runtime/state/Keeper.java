@@ -379,7 +379,7 @@ public abstract class Keeper {
      */
     public static void reordered(Marked table) {
         Keeper keeper = of(table);
-        if (keeper != null && UndoLog.ofThread().isIn(keeper)) {
+        if (keeper != null && UndoLog.ofThread().scopes().isIn(keeper)) {
             keeper.toldOfOrder(table);
         }
     }

@@ -20,7 +20,7 @@ final class MarkRepair {
             synchronized (Keeper.markLock(object)) {
                 for (Keeper each : Keeper.sharersAndOwner(object)) {
                     long claim = each.claimOn(object);
-                    if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
+                    if (each.numberIn(claim) != 0 && UndoLog.ofThread().scopes().isIn(each)) {
                         return claim;
                     }
                 }

@@ -129,9 +129,21 @@ public final class OpenScopes {
             return false;
         }
         if (Keeper.isShared(marked)) {
-            return Keeper.sharersAndOwner(marked).stream().anyMatch(each -> !log.isIn(each));
+            return Keeper.sharersAndOwner(marked).stream()
+                    .anyMatch(each -> !isIn(each));
         }
         Keeper keeper = Keeper.of(marked);
-        return keeper != null && !log.isIn(keeper);
+        return keeper != null && !isIn(keeper);
+    }
+
+    /** Returns whether this thread has a scope or a transaction lock on a keeper's object. */
+    boolean isIn(Keeper keeper) {
+        for (int i = 0; i < depth; i++) {
+            if (at(i).isOf(keeper)) {
+                return true;
+            }
+        }
+        HeldLocks around = log.unit();
+        return around != null && around.holds(keeper);
     }
 }

@@ -164,6 +164,13 @@ public final class UndoLog extends EntryStack {
         return ScopeSlot.current();
     }
 
+    /** Like {@link #current()}, before a change of a tracked collection. Throws if its owner forbids the change. */
+    @Internal
+    public static @Nullable UndoLog current(Object collection) {
+        ScopeSlot.checkWrite(collection);
+        return ScopeSlot.current();
+    }
+
     /**
      * Returns 0 if this thread is certainly in no scope; for any other value, {@link #current} decides. The caller
      * tests the flag, so that the JIT compiler profiles each woven method separately, and omits the log lookup from
@@ -746,21 +753,10 @@ public final class UndoLog extends EntryStack {
         return false;
     }
 
-    /** Returns whether this thread has a scope or a transaction lock on a keeper's object. */
-    boolean isIn(Keeper keeper) {
-        for (int i = 0; i < scopes.depth(); i++) {
-            if (scopes.at(i).isOf(keeper)) {
-                return true;
-            }
-        }
-        HeldLocks around = unit;
-        return around != null && around.holds(keeper);
-    }
-
     /** Returns whether this thread is restoring or copying state in a call on a keeper's object. */
     static boolean isRollingBack(Keeper keeper) {
         UndoLog log = LOGS.get();
-        return log.busy && log.isIn(keeper);
+        return log.busy && log.scopes().isIn(keeper);
     }
 
     /** Returns whether the innermost scope has changed an untracked collection that it has touched but not copied. */

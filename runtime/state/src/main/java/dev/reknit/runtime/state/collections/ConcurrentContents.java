@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Iterator;
 import java.util.Map;
@@ -52,7 +51,7 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
     /** Removes an iterator's last key. Within a scope this goes through the map, as the JDK's iterator cannot log. */
     @Override
     void remove(@Nullable Object key, Iterator<?> iterator) {
-        if (TrackedCollection.beforeWrite(collection()) == null) {
+        if (UndoLog.current(collection()) == null) {
             super.remove(key, iterator);
         } else {
             map.remove(Objects.requireNonNull(key));

@@ -39,7 +39,7 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     @Override
     public V setValue(V newValue) {
         V old = value;
-        UndoLog log = TrackedCollection.beforeWrite(chain.collection());
+        UndoLog log = UndoLog.current(chain.collection());
         if (log != null) {
             chain.saveBeforeChange(this, log);
         }

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.keys.KeyedTable;
 import java.util.ConcurrentModificationException;
@@ -123,7 +122,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
-        UndoLog log = TrackedCollection.beforeWrite(collection());
+        UndoLog log = UndoLog.current(collection());
         noteKey(key, log);
         noteValue(key, value);
         Link<K, V> link = new Link<>(this, key, value);
@@ -182,7 +181,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void clear() {
-        UndoLog log = TrackedCollection.beforeWrite(collection());
+        UndoLog log = UndoLog.current(collection());
         modCount++;
         if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
             // The undo entry takes over the old table with its links, so nothing is copied.
@@ -200,7 +199,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveIfInScope(Link<K, V> link, boolean mayMove) {
-        UndoLog log = TrackedCollection.beforeWrite(collection());
+        UndoLog log = UndoLog.current(collection());
         if (log != null && logsElseSave(link.key, link, log)) {
             ChainUndo.logPresent(this, link, mayMove, log);
         }

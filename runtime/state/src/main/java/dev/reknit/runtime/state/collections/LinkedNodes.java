@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -93,7 +92,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     // ---- changes
 
     void set(Node<E> node, E item) {
-        UndoLog log = TrackedCollection.beforeWrite(list);
+        UndoLog log = UndoLog.current(list);
         if (log != null && Births.logs(list, log)) {
             log.begin(3, 0); // Three references and no numbers.
             log.put(this);
@@ -138,7 +137,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     }
 
     void clear() {
-        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : TrackedCollection.beforeWrite(list);
+        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : UndoLog.current(list);
         replaceRun(sentinel, null, null, sentinel, 0);
         reportChangeAtUnknownIndex();
         list.reportWrite(log);
@@ -146,7 +145,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
-        UndoLog log = TrackedCollection.beforeWrite(list);
+        UndoLog log = UndoLog.current(list);
         if (log != null && Births.logs(list, log)) {
             log.begin(5, 1); // Five references and one number.
             log.put(this);

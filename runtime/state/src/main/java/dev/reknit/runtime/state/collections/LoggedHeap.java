@@ -3,7 +3,6 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
@@ -77,7 +76,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
-        TrackedCollection.beforeWrite(collection);
+        UndoLog unused = UndoLog.current(collection); // A forbidden change must not replace the array.
         modCount++;
         int index = size;
         if (index == array.length) {
@@ -233,7 +232,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- logging and rollback
 
     private void setSlot(int index, @Nullable Object element) {
-        UndoLog log = TrackedCollection.beforeWrite(collection);
+        UndoLog log = UndoLog.current(collection);
         if (log != null && Births.logs(collection, log)) {
             log.begin(2, 2); // Two references and two numbers.
             log.put(this);
@@ -249,7 +248,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     private void saveAll() {
-        UndoLog log = TrackedCollection.beforeWrite(collection);
+        UndoLog log = UndoLog.current(collection);
         if (log != null && size > 0 && Births.logs(collection, log)) {
             log.begin(2, 0); // Two references and no numbers.
             log.put(this);

@@ -4,7 +4,6 @@ import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
 import dev.reknit.runtime.state.keys.KeyedTable;
@@ -222,7 +221,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Removes the element for a key from a JDK view, and returns whether it was present. */
     final boolean remove(@Nullable Object key, Collection<?> view, @Nullable Object element) {
-        UndoLog log = TrackedCollection.beforeWrite(collection());
+        UndoLog log = UndoLog.current(collection());
         if (log != null) {
             saveBeforeRemoval(key, log);
         }
@@ -237,7 +236,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Removes the element that a JDK iterator returned last. */
     void remove(@Nullable Object key, Iterator<?> iterator) {
-        UndoLog log = TrackedCollection.beforeWrite(collection());
+        UndoLog log = UndoLog.current(collection());
         if (log != null && mutableKeys != null && hasUnstableKeys()) {
             TableLog.saveStored(
                     mutableKeys, key, /* value= */ null, log); // A map is copied, since the value is unknown.
@@ -251,7 +250,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Sets the value of a JDK entry object. */
     final V set(Map.Entry<K, V> entry, V value) {
         noteValue(entry.getKey(), value);
-        UndoLog log = TrackedCollection.beforeWrite(collection());
+        UndoLog log = UndoLog.current(collection());
         if (log != null) {
             saveBeforeSetValue(entry, log);
         }

@@ -48,7 +48,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             return false;
         }
         K key = (K) ((Map.Entry<?, ?>) entry).getKey();
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         contents.saveBeforeChange(key, log);
         boolean removed = view.remove(entry);
         contents.reportWrite(key, log);
@@ -88,7 +88,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         @Override
         public V setValue(V value) {
             contents.noteValue(entry.getKey(), value);
-            UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+            UndoLog log = UndoLog.current(contents.collection());
             contents.saveBeforeChangeOfStored(entry.getKey(), entry.getValue(), log);
             V old = entry.setValue(value);
             contents.reportWrite(entry.getKey(), log);
@@ -140,7 +140,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
                 throw new IllegalStateException();
             }
             K key = removed.getKey(); // Read the key before the removal, which may reuse this entry for another key.
-            UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+            UndoLog log = UndoLog.current(contents.collection());
             contents.saveBeforeChangeOfStored(key, removed.getValue(), log);
             entries.remove();
             contents.reportWrite(key, log);

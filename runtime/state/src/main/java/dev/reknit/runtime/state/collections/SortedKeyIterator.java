@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,7 @@ final class SortedKeyIterator<E> implements Iterator<E> {
     @SuppressWarnings("NullAway") // The element is a key, which may be null if the comparator allows it.
     @Override
     public void remove() {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         if (removable) { // Otherwise the JDK's iterator throws below.
             contents.saveBeforeChangeOfStored(last, /* value= */ null, log);
         }

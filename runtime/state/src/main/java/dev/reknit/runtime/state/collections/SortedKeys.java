@@ -73,7 +73,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         if (ofMap) {
             throw new UnsupportedOperationException();
         }
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         contents.noteKey(element, log);
         saveBeforeChange(element, log);
         return contents.report(view.add(element), element, log);
@@ -92,7 +92,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforeChange((E) element, log);
         return contents.report(view.remove(element), element, log);
     }
@@ -109,7 +109,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E pollLogged(E next, boolean first) {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? view.pollFirst() : view.pollLast();
         contents.reportWrite(next, log);

@@ -37,7 +37,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         V old = view.put(key, value);
         contents.reportWrite(key, log);
@@ -47,7 +47,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         V present = view.putIfAbsent(key, value);
         contents.reportWrite(key, log);
@@ -57,7 +57,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforeChange((K) key, log);
         V removed = view.remove(key);
         contents.reportWrite(key, log);
@@ -66,14 +66,14 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         return trackComputed(key, view.computeIfAbsent(key, function), log);
     }
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforeChange(key, log);
         trackOldValue(key);
         return trackComputed(key, view.computeIfPresent(key, function), log);
@@ -81,7 +81,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         trackOldValue(key);
         return trackComputed(key, view.compute(key, function), log);
@@ -90,7 +90,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         trackOldValue(key);
         return trackComputed(key, view.merge(key, value, function), log);
@@ -140,7 +140,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         if (next == null) {
             return null;
         }
-        UndoLog log = TrackedCollection.beforeWrite(contents.collection());
+        UndoLog log = UndoLog.current(contents.collection());
         contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();
         contents.reportWrite(next.getKey(), log);

@@ -139,7 +139,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private @Nullable UndoLog saveAddition(boolean first) {
         changes++;
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && Births.logs(this, log)) {
             log.begin(1, 2);
             log.put(this);
@@ -176,7 +176,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private @Nullable UndoLog saveRemoval(int index, E element) {
         changes++;
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && Births.logs(this, log)) {
             log.begin(2, 2);
             log.put(this);
@@ -256,7 +256,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private @Nullable UndoLog saveAll() {
         changes++;
         trackAllElements();
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && !isEmpty() && Births.logs(this, log)) {
             log.begin(2, 0);
             log.put(this);

@@ -164,7 +164,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     /** Logs an element before it is replaced. Returns the log to pass to {@link #reportWrite} afterwards. */
     @Nullable
     UndoLog saveElement(int index) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && index < size() && Births.logs(this, log)) {
             log.begin(2, 1);
             log.put(this);
@@ -205,7 +205,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public E remove(int index) {
         E old = elements.trackReturned(super.get(index));
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && Births.logs(this, log)) {
             log.begin(2, 2);
             log.put(this);
@@ -340,7 +340,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     private @Nullable UndoLog saveInsertion(int index, Undo kind) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             logSplice(index, Elements.NONE, kind, log);
         }
@@ -353,7 +353,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
      */
     @Nullable
     UndoLog saveRange(int from, int to) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && from < to) {
             logSplice(from, super.subList(from, to).toArray(), ArrayListUndo.SPLICED, log);
         }

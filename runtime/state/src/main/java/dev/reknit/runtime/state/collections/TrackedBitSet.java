@@ -66,7 +66,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int bitIndex) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && bitIndex >= 0 && Births.logs(this, log)) {
             log.begin(1, 2);
             log.put(this);
@@ -99,7 +99,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog save(int fromIndex, int toIndex) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null || fromIndex < 0 || toIndex <= fromIndex) {
             return log;
         }
@@ -119,35 +119,35 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public void clear() {
-        UndoLog log = saveAll(TrackedCollection.beforeWrite(this));
+        UndoLog log = saveAll(UndoLog.current(this));
         super.clear();
         reportWrite(log);
     }
 
     @Override
     public void and(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beforeWrite(this));
+        UndoLog log = saveAll(UndoLog.current(this));
         super.and(set);
         reportWrite(log);
     }
 
     @Override
     public void or(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beforeWrite(this));
+        UndoLog log = saveAll(UndoLog.current(this));
         super.or(set);
         reportWrite(log);
     }
 
     @Override
     public void xor(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beforeWrite(this));
+        UndoLog log = saveAll(UndoLog.current(this));
         super.xor(set);
         reportWrite(log);
     }
 
     @Override
     public void andNot(BitSet set) {
-        UndoLog log = saveAll(TrackedCollection.beforeWrite(this));
+        UndoLog log = saveAll(UndoLog.current(this));
         super.andNot(set);
         reportWrite(log);
     }

@@ -78,7 +78,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteEntry(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             return putInScope(key, value, /* ifAbsent= */ false, log);
         }
@@ -91,7 +91,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         entries.noteEntry(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             return putInScope(key, value, /* ifAbsent= */ true, log);
         }
@@ -120,7 +120,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        if (!entries.mustLogOrReport(TrackedCollection.beforeWrite(this))) {
+        if (!entries.mustLogOrReport(UndoLog.current(this))) {
             super.putAll(new PutAllSource<>(entries, from));
             entries.reportBulkWrite(/* log= */ null);
         } else {
@@ -131,7 +131,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     @SuppressWarnings("unchecked") // A key of any type may be looked up.
     public @Nullable V remove(Object key) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null) {
             V removed = super.remove(key);
             if (removed != null) {
@@ -158,7 +158,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     /** Replaces a value that equals the expected one, or removes the entry if the new value is null. */
     @SuppressWarnings("unchecked") // A key of any type may be looked up.
     private boolean replaceIfEqual(Object key, @Nullable Object expected, @Nullable V value) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null) {
             boolean done = value == null ? super.remove(key, expected) : super.replace((K) key, (V) expected, value);
             if (done) {
@@ -186,7 +186,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public @Nullable V replace(K key, V value) {
         Objects.requireNonNull(value);
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null) {
             V old = super.replace(key, value);
             if (old != null) {
@@ -210,7 +210,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public void clear() {
-        if (TrackedCollection.beforeWrite(this) == null) {
+        if (UndoLog.current(this) == null) {
             super.clear();
             entries.reportBulkWrite(/* log= */ null);
         } else {
@@ -226,7 +226,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (known != null) {
             return entries.trackReturned(known);
         }
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         V value = super.computeIfAbsent(
                 key, same -> beforeStoring(key, null, mapping.apply(same), /* isComputed= */ false, log));
         if (value == null) {
@@ -239,7 +239,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
         Objects.requireNonNull(remapping);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         V value = super.computeIfPresent(key, (same, now) -> {
             V next = remapping.apply(same, entries.trackReturned(now));
             return beforeStoring(key, now, next, /* isComputed= */ true, log);
@@ -252,7 +252,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         V value = super.compute(key, (same, now) -> {
             V next = remapping.apply(same, now == null ? null : entries.trackReturned(now));
             return beforeStoring(key, now, next, /* isComputed= */ true, log);
@@ -266,7 +266,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(value);
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         V merged = super.compute(key, (same, now) -> {
             V next = now == null ? value : remapping.apply(entries.trackReturned(now), value);
             return beforeStoring(key, now, next, /* isComputed= */ true, log);

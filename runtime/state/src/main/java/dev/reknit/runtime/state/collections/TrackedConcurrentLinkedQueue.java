@@ -141,7 +141,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                     throw new IllegalStateException();
                 }
                 last = null;
-                UndoLog log = TrackedCollection.beforeWrite(TrackedConcurrentLinkedQueue.this);
+                UndoLog log = UndoLog.current(TrackedConcurrentLinkedQueue.this);
                 if (log == null) {
                     // change() only records that the deque changes; the iterator already refers to it.
                     nodes.change(unused -> {
@@ -169,7 +169,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     public boolean offer(E e) {
         Objects.requireNonNull(e);
         elements.noteAdded(e);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null) {
             nodes.add(e, /* first= */ false, /* change= */ null);
             reportWrite();
@@ -190,7 +190,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             Objects.requireNonNull(each);
         }
         elements.noteAdded(added);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null) {
             boolean any = nodes.addAll(added, /* change= */ null);
             reportWrite();
@@ -214,7 +214,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     private @Nullable E removeHead() {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log == null) {
             E polled = nodes.poll(/* change= */ null);
             if (polled != null) {
@@ -228,7 +228,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public boolean remove(@Nullable Object o) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (o == null) {
             return false;
         }
@@ -258,7 +258,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
-        if (TrackedCollection.beforeWrite(this) == null) {
+        if (UndoLog.current(this) == null) {
             try {
                 return nodes.change(all -> all.removeIf(filter));
             } finally {

@@ -163,7 +163,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public E set(int index, E element) {
         trackAllElements();
         elements.noteAdded(element);
-        UndoLog log = TrackedCollection.beforeWrite(owner());
+        UndoLog log = UndoLog.current(owner());
         if (log == null) {
             E old = super.set(index, element);
             reportWrite();
@@ -208,7 +208,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     /** Logs an insertion that is about to be made; returns null outside a scope. */
     private @Nullable Splice logInsertion(int index, @Nullable Object... added) {
-        UndoLog log = TrackedCollection.beforeWrite(owner());
+        UndoLog log = UndoLog.current(owner());
         return log == null
                 ? null
                 : Change.logged(owner(), new Splice(this, index, List.of(), Arrays.asList(added)), log);
@@ -226,7 +226,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public E remove(int index) {
         trackAllElements();
-        UndoLog log = TrackedCollection.beforeWrite(owner());
+        UndoLog log = UndoLog.current(owner());
         if (log == null) {
             E old = super.remove(index);
             reportWrite();
@@ -283,7 +283,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public int addAllAbsent(Collection<? extends E> c) {
         @Nullable Object[] offered = c.toArray();
         elements.noteAdded(offered);
-        if (TrackedCollection.beforeWrite(owner()) == null) {
+        if (UndoLog.current(owner()) == null) {
             int added = super.addAllAbsent(new HandedArray<E>(offered));
             if (added > 0) {
                 reportWrite();
@@ -329,7 +329,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
      */
     private boolean removeMatching(Predicate<? super E> filter) {
         trackAllElements();
-        UndoLog log = TrackedCollection.beforeWrite(owner());
+        UndoLog log = UndoLog.current(owner());
         if (log == null) {
             boolean removed = super.removeIf(filter);
             if (removed) {
@@ -350,7 +350,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
         trackAllElements();
-        UndoLog log = TrackedCollection.beforeWrite(owner());
+        UndoLog log = UndoLog.current(owner());
         if (log == null) {
             super.replaceAll(each -> given(operator.apply(each)));
             reportWrite();
@@ -375,7 +375,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
         trackAllElements();
-        UndoLog log = TrackedCollection.beforeWrite(owner());
+        UndoLog log = UndoLog.current(owner());
         if (log == null) {
             super.sort(c);
             reportWrite();

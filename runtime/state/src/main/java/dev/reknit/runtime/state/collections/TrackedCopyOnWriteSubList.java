@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,7 +112,7 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
 
     private boolean runLogged(BooleanSupplier change) {
         trackAllReturned();
-        UndoLog log = TrackedCollection.beforeWrite(list);
+        UndoLog log = UndoLog.current(list);
         if (log == null) {
             boolean changed = change.getAsBoolean();
             if (changed) {

@@ -64,7 +64,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveValue(key, log);
         }
@@ -81,7 +81,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
@@ -95,7 +95,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveAll(log);
         }

@@ -109,7 +109,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V put(K key, V value) {
         entries.noteEntry(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveValue(key, log);
         }
@@ -121,7 +121,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         int sizeBefore = size();
         entries.notePutAll(from.size());
         super.putAll(PutAllSource.logged(entries, from, log)); // The source takes the steps for each key.
@@ -137,7 +137,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         entries.noteEntry(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
         }
@@ -151,7 +151,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V remove(@Nullable Object key) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
@@ -165,7 +165,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public boolean remove(@Nullable Object key, @Nullable Object value) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
@@ -180,7 +180,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveAll(log);
         }
@@ -191,7 +191,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public boolean replace(K key, V expected, V value) {
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
         }
@@ -207,7 +207,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V replace(K key, V value) {
         entries.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
         }
@@ -226,7 +226,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             return entries.trackReturned(present);
         }
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveValue(key, log);
         }
@@ -240,7 +240,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         int sizeBefore = size();
         V value = super.computeIfPresent(key, log == null ? remapping : withLogging(remapping, key, log));
         if (value != null || size() != sizeBefore) {
@@ -253,7 +253,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         int sizeBefore = size();
         V value = super.compute(key, log == null ? remapping : withLogging(remapping, key, log));
         resizeIfPending(key, sizeBefore);
@@ -265,7 +265,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log); // The function is not called for such a key, and so cannot log it.
         }
@@ -311,7 +311,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
         entries.trackReturnedEntries();
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveAll(log);
         }

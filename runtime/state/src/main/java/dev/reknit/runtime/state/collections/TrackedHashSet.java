@@ -64,7 +64,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     @Override
     public boolean add(E element) {
         entries.noteKey(element);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && !super.contains(element)) {
             entries.saveValue(element, log);
         }
@@ -78,7 +78,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public boolean remove(@Nullable Object element) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && super.contains(element)) {
             entries.saveEntry(element, log);
         }
@@ -91,7 +91,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null) {
             entries.saveAll(log);
         }

@@ -111,7 +111,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(key, log);
         V old = super.put(key, value);
         contents.reportWrite(key, log);
@@ -121,7 +121,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(key, log);
         V present = super.putIfAbsent(key, value);
         contents.report(present == null, key, log);
@@ -138,7 +138,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @SuppressWarnings("unchecked")
     @Override
     public @Nullable V remove(Object key) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange((K) key, log);
         int before = size();
         V removed = super.remove(key);
@@ -149,7 +149,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
         contents.noteValue(key, newValue);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
         contents.report(replaced, key, log);
@@ -159,7 +159,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V replace(K key, V value) {
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange(key, log);
         V old = super.replace(key, value);
         contents.report(old != null || super.containsKey(key), key, log);
@@ -169,7 +169,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
         Objects.requireNonNull(function);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         V present = isEmpty() ? null : super.get(key);
         // In a scope, log a present key too, as earlier releases did: the hashes of the undo log must match theirs.
         if (log != null || present == null) {
@@ -187,7 +187,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange(key, log);
         int before = size();
         V value = super.computeIfPresent(key, trackingOldValue(function));
@@ -198,7 +198,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(key, log);
         V value = super.compute(key, trackingOldValue(function));
         contents.reportWrite(key, log);
@@ -210,7 +210,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
         contents.noteValue(key, value);
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(key, log);
         V merged = super.merge(
                 key,
@@ -250,7 +250,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeMapUndo.saveAll(this, new TreeMap<>(raw()), log);
         }
@@ -273,7 +273,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         if (next == null) {
             return null;
         }
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChangeOfStored(next.getKey(), next.getValue(), log);
         Map.Entry<K, V> polled = first ? super.pollFirstEntry() : super.pollLastEntry();
         contents.reportWrite(next.getKey(), log);

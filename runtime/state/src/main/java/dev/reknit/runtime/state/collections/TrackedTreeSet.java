@@ -119,7 +119,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public boolean add(E element) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(element, log);
         return contents.report(super.add(element), element, log);
     }
@@ -136,14 +136,14 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange((E) element, log);
         return contents.report(super.remove(element), element, log);
     }
 
     @Override
     public void clear() {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
             log.begin(2, 0);
@@ -176,7 +176,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
-        UndoLog log = TrackedCollection.beforeWrite(this);
+        UndoLog log = UndoLog.current(this);
         contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
         E polled = first ? super.pollFirst() : super.pollLast();
         contents.reportWrite(next, log);
