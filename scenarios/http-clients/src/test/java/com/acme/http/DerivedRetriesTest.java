@@ -134,12 +134,14 @@ class DerivedRetriesTest {
                         request -> ClientRequest.from(request)
                                 .header("Content-Type", "application/x-ndjson")
                                 .body(numbers, Integer.class)));
-        for (Flux<String> again : List.<Flux<String>>of(
-                Flux.just("v", "3"),
-                Flux.just("v2", "3"),
-                Flux.empty(),
-                Flux.just("v"),
-                Flux.error(new IOException("closed")))) {
+        for (String again : List.of("v3", "v23", "v")) {
+            Flux<String> renewed = Flux.defer(() -> passes.get() == 1 ? whole : Flux.just(again));
+            check(
+                    "then " + again,
+                    "ok [v2, " + again + "]",
+                    put(web, request -> ClientRequest.from(request).body(renewed, String.class)));
+        }
+        for (Flux<String> again : List.<Flux<String>>of(Flux.empty(), Flux.error(new IOException("closed")))) {
             Flux<String> once = Flux.defer(() -> passes.get() == 1 ? whole : again);
             check(
                     "then " + again,
