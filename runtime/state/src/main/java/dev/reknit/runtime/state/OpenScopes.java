@@ -129,8 +129,7 @@ public final class OpenScopes {
             return false;
         }
         if (Keeper.isShared(marked)) {
-            return Keeper.sharersAndOwner(marked).stream()
-                    .anyMatch(each -> !isIn(each));
+            return Keeper.sharersAndOwner(marked).stream().anyMatch(each -> !isIn(each));
         }
         Keeper keeper = Keeper.of(marked);
         return keeper != null && !isIn(keeper);
