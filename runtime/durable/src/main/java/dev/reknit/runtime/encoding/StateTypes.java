@@ -389,7 +389,15 @@ public final class StateTypes {
     /** Returns whether a loaded class is, extends or implements an allowed class. */
     @Internal
     public boolean isSubtypeOfAllowed(Class<?> type) {
-        return byName.get(type.getName()) == type || byName.values().stream().anyMatch(it -> it.isAssignableFrom(type));
+        if (byName.get(type.getName()) == type) {
+            return true;
+        }
+        for (Class<?> each : byName.values()) {
+            if (each.isAssignableFrom(type)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Loads a class, and admits it with the classes that it declares, if it is allowed and can be saved. */

@@ -23,7 +23,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -260,8 +259,13 @@ final class Touches {
 
     private boolean mayJoinExactState(Object entity) {
         refreshLockedStates();
-        Stream<Residence> owners = lockedStates.stream().flatMap(each -> Stream.ofNullable(residenceOf(each.root())));
-        return owners.anyMatch(each -> each.isExact() && each.mayAdd(entity));
+        for (int i = 0; i < lockedStates.size(); i++) {
+            Residence owner = residenceOf(lockedStates.get(i).root());
+            if (owner != null && owner.isExact() && owner.mayAdd(entity)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static @Nullable Residence residenceOf(@Nullable Object object) {

@@ -281,7 +281,15 @@ public final class ForeignChanges {
     }
 
     /** Finds the edits of the untracked parts that callers hold, before a call mixes its own writes with them. */
-    public void findEdits() {
+    public void findEditsBeforeCall() {
+        if (state.watchList().hasHandedOut()) {
+            // This takes the fingerprints of the parts that the last call has saved, which would otherwise seem edited.
+            runUntracked(() -> verifications.verifyRecord(pending.found));
+        }
+        findEdits();
+    }
+
+    private void findEdits() {
         if (state.watchList().hasHandedOut()) {
             runUntracked(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
         }
@@ -306,7 +314,10 @@ public final class ForeignChanges {
      */
     public List<Object> confirm(Set<Object> suspects) {
         List<Object> known = suspects.stream().filter(state.table()::isKnown).toList();
-        List<Object> parts = known.isEmpty() ? known : state.having(known);
+        List<Object> parts = new ArrayList<>();
+        if (!known.isEmpty()) {
+            runUntracked(() -> parts.addAll(state.having(known))); // Must not displace the parts that callers hold.
+        }
         StoredGraph stored = parts.isEmpty() || highestCommitted == 0 ? null : readStored(committedPosition);
         if (stored != null) {
             var base = new LiveComparison(stored, state.object().types(), state.table(), /* objects= */ null);

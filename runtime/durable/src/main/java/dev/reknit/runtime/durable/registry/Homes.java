@@ -73,10 +73,11 @@ final class Homes implements OtherStores {
         // Either this throws, or close() waits for this monitor, and finds the new home.
         StoreClosings.of(environment).checkNotClosing(name);
         SharedStore store = stores.get().shared(name, loader);
+        if (store == null) {
+            return local(name, loader);
+        }
         StoreSettings settings = stores.get().settings(name, loader);
-        return store == null
-                ? local(name, loader)
-                : shared.computeIfAbsent(name, same -> new SharedHome(settings, store, environment, this, assembly));
+        return shared.computeIfAbsent(name, same -> new SharedHome(settings, store, environment, this, assembly));
     }
 
     boolean isReplicated(DurableClass type) {

@@ -39,7 +39,7 @@ final class CachingParts implements Consumer<Object> {
      */
     static CachingParts of(UnsavedState state, Object root) {
         // ForeignChanges passes each part that a record saves to its observer.
-        ForeignChanges foreignChanges = state.foreign(UnsavedFields.INDEPENDENT);
+        ForeignChanges foreignChanges = ObjectCopy.foreignChanges(state);
         CachingParts parts =
                 foreignChanges.observer() instanceof CachingParts known ? known : new CachingParts(state, root);
         foreignChanges.observe(parts);

@@ -220,7 +220,7 @@ final class ConstructedState {
 
     /** Returns the classes of the parts that are saved field by field. */
     private static List<Class<?>> classesSavedByField(UnsavedState state) {
-        return state.foreign(UnsavedFields.INDEPENDENT).classes();
+        return ObjectCopy.foreignChanges(state).classes();
     }
 
     private void resetCachesOfParts(

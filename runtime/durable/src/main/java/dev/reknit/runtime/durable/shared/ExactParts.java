@@ -60,10 +60,15 @@ final class ExactParts {
 
     /** A removed part keeps its mark, so only a search shows that it has left. */
     private boolean mayHave(Object part) {
-        if (copy.durable().calls().betweenCalls(() -> !state().has(part))) {
-            return false;
+        boolean[] isFound = {false};
+        boolean isSearched = copy.durable().calls().betweenCalls(() -> {
+            isFound[0] = state().has(part);
+            return true;
+        });
+        if (isSearched) {
+            return isFound[0];
         }
-        // The lock may be busy, and its holder may be waiting for this thread.
+        // The lock is busy, and its holder may be waiting for this thread.
         GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), copy.self);
         return copy.isUpdating() || walk.reaches(part) || walk.isIncomplete();
     }

@@ -320,12 +320,16 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
+    ForeignChanges foreignChanges() {
+        return foreignChanges(durable.unsaved());
+    }
+
     /**
-     * Returns the object that applies the records of other processes to the state, and creates it on first use. A part
+     * Returns the object that applies the records of other processes to a state, and creates it on first use. A part
      * with unsaved fields prevents that, unless its class is listed as {@link UnsavedFields#INDEPENDENT} of the state.
      */
-    ForeignChanges foreignChanges() {
-        return durable.unsaved().foreign(UnsavedFields.INDEPENDENT);
+    static ForeignChanges foreignChanges(UnsavedState state) {
+        return state.foreign(UnsavedFields.INDEPENDENT);
     }
 
     // ---- reloads

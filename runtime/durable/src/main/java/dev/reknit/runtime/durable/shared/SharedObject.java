@@ -170,7 +170,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
             ForeignChanges changes = copy.foreignChanges();
-            changes.findEdits();
+            changes.findEditsBeforeCall();
             if (copy.exact != null && Residence.Completion.current() == call) { // Not for the runtime's own work.
                 copy.exact.beforeCall();
             } else if (copy.exact == null && hasUnlogged()) {

@@ -90,9 +90,7 @@ public record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         if (!hasInternals || (object instanceof Serializable && Libraries.writesContents(object.getClass()))) {
             return this;
         }
-        return new PartLayout(
-                role,
-                codecs.stream().filter(each -> each != InternalsCodec.INSTANCE).toList());
+        return new PartLayout(role, codecs.subList(0, codecs.size() - 1)); // That codec is the last one.
     }
 
     private static PartLayout examine(Class<?> type) {
