@@ -3,25 +3,38 @@ package dev.reknit.programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random programs in processes that are killed. Each process uses another Java version or weaving mode than the
  * previous one.
  */
-@Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Timeout(value = 45, unit = TimeUnit.MINUTES)
 class KilledProgramsTest {
-    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 500 : 1;
+    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
+
+    /** The 500 programs of the slow run are split, so that each part stays well within the timeout. */
+    private static final int PARTS = SLOW ? 10 : 1;
+
+    private static final int PROGRAMS_PER_PART = SLOW ? 50 : 1;
 
     @TempDir
     Path folder;
 
-    @Test
-    void killedProcesses_recoverAcknowledgedChanges() throws InterruptedException {
+    static IntStream parts() {
+        return IntStream.range(0, PARTS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("parts")
+    void killedProcesses_recoverAcknowledgedChanges(int part) throws InterruptedException {
         Program program = Version.OF_THIS_BUILD.plain().everyday();
-        Seeds.forEach(PROGRAMS, seed -> {
+        Seeds.forEach(PROGRAMS_PER_PART, seedInPart -> {
+            long seed = seedInPart + (long) part * PROGRAMS_PER_PART;
             Plan plan = Plan.of(seed, program);
             try {
                 KilledTrial.run(plan, Files.createDirectory(folder.resolve("" + seed)), seed);
