@@ -69,6 +69,9 @@ public final class StateTypes {
     /** The classes that are allowed so far, by their current, stored and former names. */
     private final Map<String, Class<?>> byName;
 
+    /** The same classes, including any whose name another class has as its stored name. */
+    private final Set<Class<?>> allowedClasses;
+
     private final @Nullable ClassLoader loader;
 
     /**
@@ -99,11 +102,13 @@ public final class StateTypes {
             StateOwners owners,
             List<Class<?>> declared,
             Map<String, Class<?>> byName,
+            Set<Class<?>> allowedClasses,
             @Nullable Class<?> root,
             RenamedClasses renamed) {
         this.renamed = renamed;
         this.root = root;
         this.byName = byName;
+        this.allowedClasses = allowedClasses;
         this.declared = declared;
         this.loader = loader;
         this.owners = owners;
@@ -137,7 +142,13 @@ public final class StateTypes {
             }
         }
         StateTypes types = new StateTypes(
-                loader, owners, List.copyOf(given), new ConcurrentHashMap<>(), null, new RenamedClasses(loader, names));
+                loader,
+                owners,
+                List.copyOf(given),
+                new ConcurrentHashMap<>(),
+                ConcurrentHashMap.newKeySet(),
+                null,
+                new RenamedClasses(loader, names));
         DeclaredTypes.from(given).forEach(types::add);
         given.forEach(types::add);
         return types;
@@ -147,7 +158,7 @@ public final class StateTypes {
      * Returns an allowlist with the same classes for the state of another object, without resolving the classes again.
      */
     public StateTypes with(StateOwners otherOwners) {
-        return new StateTypes(loader, otherOwners, declared, byName, root, renamed);
+        return new StateTypes(loader, otherOwners, declared, byName, allowedClasses, root, renamed);
     }
 
     /**
@@ -156,7 +167,8 @@ public final class StateTypes {
      */
     public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
         StateTypes types = of(root.getClassLoader(), names);
-        return new StateTypes(types.loader, types.owners, types.declared, types.byName, root, types.renamed);
+        return new StateTypes(
+                types.loader, types.owners, types.declared, types.byName, types.allowedClasses, root, types.renamed);
     }
 
     @Internal
@@ -389,11 +401,8 @@ public final class StateTypes {
     /** Returns whether a loaded class is, extends or implements an allowed class. */
     @Internal
     public boolean isSubtypeOfAllowed(Class<?> type) {
-        if (byName.get(type.getName()) == type) {
-            return true;
-        }
-        for (Class<?> each : byName.values()) {
-            if (each.isAssignableFrom(type)) {
+        for (Class<?> each : AssignableTypes.of(type)) {
+            if (allowedClasses.contains(each)) {
                 return true;
             }
         }
@@ -416,6 +425,7 @@ public final class StateTypes {
 
     /** Allows a class under its current, stored and former names. */
     private void add(Class<?> type) {
+        allowedClasses.add(type);
         byName.put(type.getName(), type);
         if (type.isInterface() || type.isAnnotation()) {
             return;
