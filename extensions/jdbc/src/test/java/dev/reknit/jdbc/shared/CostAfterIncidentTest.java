@@ -57,6 +57,16 @@ class CostAfterIncidentTest extends TwoBookingNodes {
         });
     }
 
+    @Test
+    void writeThatIsRejectedWhileTheLockIsBusy_leavesSavesCheap() {
+        assertSavesStayCheap("exact", () -> {
+            Booking woven = here.create(Kind.WOVEN);
+            save(woven);
+            here.atomically(() ->
+                    assertThatThrownBy(one.start(woven::notes)::join).hasCauseInstanceOf(RefusedCallException.class));
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"on", "exact"})
     void editOfARemovedPart_leavesSavesCheap(String mode) {

@@ -2,13 +2,13 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Unloading;
-import dev.reknit.runtime.state.copy.Capture;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import dev.reknit.runtime.state.touches.Touch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -569,14 +569,19 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Completes a capture with logging paused, since it may call application methods and tracked collections. */
-    GraphSnapshot runPaused(Capture capture) {
+    /** Reads state with logging paused. Unlike {@link #pause}, this also marks a thread that is in no scope. */
+    @Internal
+    public static <T> T readPaused(Supplier<T> reading) {
+        return ofThread().runPaused(reading);
+    }
+
+    <T> T runPaused(Supplier<T> reading) {
         boolean busyBefore = busy;
         UndoLog activeBefore = slot.active;
         busy = true;
         slot.active = null;
         try {
-            return capture.finish();
+            return reading.get();
         } finally {
             slot.active = activeBefore;
             busy = busyBefore;

@@ -70,7 +70,7 @@ final class ExactParts {
         }
         // The lock is busy, and its holder may be waiting for this thread.
         GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), copy.self);
-        return copy.isUpdating() || walk.reaches(part) || walk.isIncomplete();
+        return copy.isUpdating() || UndoLog.readPaused(() -> walk.reaches(part)) || walk.isIncomplete();
     }
 
     /** Accepts the changes that a factory, a recovery or a failed call has made. */
