@@ -6,7 +6,9 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.Capture;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
+import dev.reknit.runtime.state.touches.EntityCopies;
 import dev.reknit.runtime.state.touches.Wrappers;
+import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -63,6 +65,9 @@ abstract class CopyingScope extends Scope {
     /** Null until this scope has passed an object to code without barriers. */
     @Nullable
     ScopeTouches touches;
+
+    /** Held weakly, so that later calls reuse arrays of any size, but an idle thread retains none. */
+    private @Nullable WeakReference<EntityCopies> spareEntityCopies;
 
     /** Null until needed. */
     @Nullable
@@ -305,13 +310,24 @@ abstract class CopyingScope extends Scope {
 
     ScopeTouches touches() {
         if (touches == null) {
-            touches = new ScopeTouches(log);
+            touches = new ScopeTouches(this);
         }
         return touches;
     }
 
+    /** Returns empty copies for the {@link #touches} of this call. */
+    EntityCopies emptyEntityCopies() {
+        EntityCopies copies = spareEntityCopies == null ? null : spareEntityCopies.get();
+        if (copies == null) {
+            copies = new EntityCopies();
+            spareEntityCopies = new WeakReference<>(copies);
+        }
+        copies.clear();
+        return copies;
+    }
+
     int touchCount() {
-        return touches == null ? 0 : touches.all().size();
+        return touches == null ? 0 : touches.size();
     }
 
     boolean hasTouched(Object object) {

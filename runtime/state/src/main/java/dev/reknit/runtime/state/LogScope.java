@@ -8,6 +8,7 @@ import dev.reknit.runtime.state.reserve.HeapReserve;
 import dev.reknit.runtime.state.touches.Touch;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -547,8 +548,7 @@ public final class LogScope extends CopyingScope {
         withTouches(own -> own.rolledBack(restored));
         if (isCommitPoint()) {
             // Keep an unreported touch only for an object whose copy handOverRestored() may pass on.
-            List<Touch> all = touches().all();
-            all.removeIf(each -> !each.reported && (copiedObjects == null || !copiedObjects.contains(each.object)));
+            touches().retainReportedAnd(Objects.requireNonNullElse(copiedObjects, Collections.emptySet()));
         }
     }
 

@@ -2,13 +2,17 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.changes.UnlockedUse;
 import dev.reknit.runtime.state.codecs.PartLayout;
+import dev.reknit.runtime.state.codecs.ReflectedFields;
 import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.touches.EntityCopies;
 import dev.reknit.runtime.state.touches.Touch;
 import dev.reknit.runtime.state.touches.TouchUndo;
 import dev.reknit.runtime.state.touches.Wrappers;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The copies that one checkpointed call has made of objects before passing them to code that does not log its writes.
  * Each copy is a {@link Touch}; {@link Touches} explains the mechanism. A commit compares the objects with them, and a
- * rollback restores them. Each object has at most one touch that is not stale. The touches are ordered by their
- * positions in the undo log.
+ * rollback restores them. Each object has at most one touch that is not stale.
+ *
+ * <p>An object that a call may add to a shared store starts in {@link EntityCopies} instead. That copy becomes a touch
+ * when a comparison finds a change, or the object is touched for another reason. No object has both.
  *
  * <p>A <i>replayable</i> call is a journaled call that is logged as a command, so that recovery runs it again. To
  * <i>report</i> a touch is to append an entry for its object to the undo log, by which a commit finds the change. A
@@ -40,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods are called in this order:
  *
  * <ol>
- *   <li>While the body runs: {@link #add} or {@link #addUnlocked} for each touched object, and {@link #reportRecent}
+ *   <li>While the body runs: {@link #add}, {@link #addEntity} or {@link #addUnlocked} for each touched object, and {@link #reportRecent}
  *       before a nested journaled call, whose record must follow the changes so far.
  *   <li>For a commit: {@link #report}, and outside a transaction {@link #retainReported}.
  *   <li>For a rollback: {@link #report} and {@link #toRestore} before it, and in a nested scope {@link #rolledBack}
@@ -55,14 +61,22 @@ import org.jspecify.annotations.Nullable;
  * and lock along with its other fields.
  */
 final class ScopeTouches {
+    private final CopyingScope scope;
     private final UndoLog log;
-    private final List<Touch> all = new ArrayList<>(4);
+
+    /** Null until {@link #addEntity} needs it. */
+    private @Nullable EntityCopies entities;
+
+    // These three collections are created with the first touch.
+
+    /** Ordered by {@link Touch#listedAt}. */
+    private List<Touch> all = Collections.emptyList();
 
     /** The newest touch of each object. */
-    private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
+    private Map<Object, Touch> byObject = Collections.emptyMap();
 
     /** The touches that have a {@code recent} copy, so that {@link #reportRecent} need not compare all. */
-    private final List<Touch> recentTouches = new ArrayList<>(4);
+    private List<Touch> recentTouches = Collections.emptyList();
 
     // ---- the progress of traversals: only Touches uses it, but it must end with the scope
 
@@ -79,8 +93,9 @@ final class ScopeTouches {
 
     private @Nullable Wrappers wrappers;
 
-    ScopeTouches(UndoLog log) {
-        this.log = log;
+    ScopeTouches(CopyingScope scope) {
+        this.scope = scope;
+        this.log = scope.log;
     }
 
     // ---- copying
@@ -102,6 +117,48 @@ final class ScopeTouches {
         return true;
     }
 
+    /** Like {@link #add}, for an object that is not a part, and probably neither changes nor becomes one. */
+    void addEntity(Object entity, PartLayout layout) {
+        ReflectedFields codec = EntityCopies.codecFor(entity, layout);
+        if (codec == null || !tryAddEntity(entity, codec, log.mark())) {
+            add(entity, layout, /* certain= */ false);
+        }
+    }
+
+    /** Gives an entity a recent copy without a touch. Returns false if it has a touch, or differs from its first copy. */
+    private boolean tryAddEntity(Object entity, ReflectedFields codec, int position) {
+        if (byObject.containsKey(entity)) {
+            return false;
+        }
+        if (entities == null) {
+            entities = scope.emptyEntityCopies();
+        }
+        int copy = entities.find(entity);
+        if (copy == EntityCopies.NONE) {
+            entities.add(entity, codec, position);
+        } else if (entities.differs(copy)) {
+            return false;
+        } else {
+            entities.setRecent(copy);
+        }
+        return true;
+    }
+
+    /** Converts the copy of an entity into a touch. */
+    private Touch convert(EntityCopies from, int copy) {
+        Touch touch = from.take(copy, this::append);
+        if (from.isRecent(copy)) {
+            setRecent(touch, touch.before);
+        }
+        return touch;
+    }
+
+    private void convertIfChanged(int copy) {
+        if (entities != null && entities.differs(copy)) {
+            convert(entities, copy);
+        }
+    }
+
     /** Copies a part of a durable object that is not locked, unless it has a copy. */
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
         if (!hasAnyCopy(part)) {
@@ -114,6 +171,12 @@ final class ScopeTouches {
     }
 
     private void append(Touch touch) {
+        if (byObject.isEmpty()) {
+            all = new ArrayList<>(4);
+            recentTouches = new ArrayList<>(4);
+            byObject = new IdentityHashMap<>(4);
+        }
+        touch.listedAt = log.mark();
         all.add(touch);
         byObject.put(touch.object, touch);
     }
@@ -127,6 +190,9 @@ final class ScopeTouches {
 
     /** Reports the changes made since the last nested journaled call. Called before the next one. */
     void reportRecent() {
+        if (entities != null) {
+            entities.drainRecent(this::convertIfChanged);
+        }
         for (Touch each : recentTouches) {
             MarkRepair.restoreIdentity(each);
             if (each.recent != null && Saved.differs(each.recent)) {
@@ -144,6 +210,9 @@ final class ScopeTouches {
      * matches, because its intermediate contents may have been saved.
      */
     void report() {
+        if (entities != null) {
+            entities.forEach(this::convertIfChanged);
+        }
         for (Touch each : all) {
             MarkRepair.restoreIdentity(each);
             if (each.reported || Saved.differs(each.before)) {
@@ -165,8 +234,18 @@ final class ScopeTouches {
      * are.
      */
     void retainReported() {
+        entities = null;
         all.removeIf(each -> !each.reported);
         all.forEach(each -> each.recent = null); // The changes so far are reported.
+    }
+
+    /** Withholds the unchanged objects from {@link #adopt} after a rollback, except for the given ones. */
+    void retainReportedAnd(Set<Object> objects) {
+        if (entities != null) {
+            objects.forEach(this::findUnlessStale); // Converts their copies.
+            entities = null;
+        }
+        all.removeIf(each -> !each.reported && !objects.contains(each.object));
     }
 
     // ---- rollback, and the end of a nested scope
@@ -184,6 +263,9 @@ final class ScopeTouches {
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
         restored.removeIf(each -> !mayRestoreElseWarn(each));
+        if (log.completion != null) { // The copies of entities are older than their touches.
+            restored.sort(Comparator.comparingInt(each -> each.position));
+        }
         if (log.touches().isInReplayableCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> !hasOlderEntry(each, oldest));
@@ -233,13 +315,28 @@ final class ScopeTouches {
      * newer than all touches.
      */
     void limitPositions() {
-        for (int i = all.size() - 1; i >= 0 && all.get(i).position > log.mark(); i--) {
-            all.get(i).position = log.mark();
+        for (int i = all.size() - 1; i >= 0 && all.get(i).listedAt > log.mark(); i--) {
+            Touch each = all.get(i);
+            each.listedAt = log.mark();
+            each.position = Math.min(each.position, log.mark());
+        }
+        if (entities != null) {
+            entities.limitPositions(log.mark());
         }
     }
 
     /** Takes over the touches of an inner scope, except for objects of which this scope has an older copy. */
     void adopt(ScopeTouches inner) {
+        EntityCopies theirs = inner.entities;
+        if (theirs != null) {
+            theirs.forEach(copy -> {
+                // An unchanged entity is copied again.
+                if (theirs.differs(copy)
+                        || !tryAddEntity(theirs.entity(copy), theirs.codec(copy), theirs.position(copy))) {
+                    inner.convert(theirs, copy);
+                }
+            });
+        }
         for (Touch each : inner.all) {
             List<Saved<?, ?>> innerRecent = each.recent;
             Touch own = findUnlessStale(each.object);
@@ -259,28 +356,45 @@ final class ScopeTouches {
 
     // ---- queries
 
+    /** Returns the touches, which omit some of the unchanged objects that are not known to be parts. */
     List<Touch> all() {
         return all;
+    }
+
+    /** Returns the number of copies, with those of entities. */
+    int size() {
+        return all.size() + (entities == null ? 0 : entities.size());
     }
 
     /** Returns whether an object needs no further copy, because it has a recent one that is not stale. */
     boolean hasRecentCopy(Object object) {
         Touch touch = byObject.get(object);
+        if (touch == null && entities != null) {
+            int copy = entities.find(object);
+            return copy != EntityCopies.NONE && entities.isRecent(copy);
+        }
         return touch != null && touch.recent != null && !touch.isStale();
     }
 
-    /** Returns whether an object has any touch, even a stale one. */
+    /** Returns whether an object has any copy, even a stale one. */
     boolean hasAnyCopy(Object object) {
-        return byObject.containsKey(object);
+        return byObject.containsKey(object) || (entities != null && entities.find(object) != EntityCopies.NONE);
     }
 
     boolean hasOnlyStaleCopy(Object object) {
         return hasAnyCopy(object) && findUnlessStale(object) == null;
     }
 
-    /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
+    /**
+     * Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. The
+     * copy of an entity is converted first.
+     */
     private @Nullable Touch findUnlessStale(Object object) {
         Touch touch = byObject.get(object);
+        if (touch == null && entities != null) {
+            int copy = entities.find(object);
+            return copy == EntityCopies.NONE ? null : convert(entities, copy);
+        }
         return touch == null || touch.isStale() ? null : touch;
     }
 

@@ -274,7 +274,12 @@ final class Touches {
 
     private static void copyIfUnowned(LogScope scope, Object part, boolean isCertain) {
         if (Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty() && !scope.hasCopied(part)) {
-            scope.touches().add(part, PartLayout.of(part).forWalk(part), isCertain);
+            PartLayout layout = PartLayout.of(part).forWalk(part);
+            if (isCertain) {
+                scope.touches().add(part, layout, /* certain= */ true);
+            } else {
+                scope.touches().addEntity(part, layout);
+            }
         }
     }
 

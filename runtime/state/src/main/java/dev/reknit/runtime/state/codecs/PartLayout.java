@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes how to traverse and copy the instances of a class before they are passed to code that does not log its
@@ -25,8 +26,10 @@ import java.util.stream.Stream;
  * writes those, too.
  *
  * @param codecs read and restore the contents
+ * @param withoutInternals this layout without {@link InternalsCodec}; null if it has no such codec
  */
-public record PartLayout(Role role, List<Codec<?, ?>> codecs) {
+public record PartLayout(
+        Role role, List<Codec<?, ?>> codecs, @Nullable PartLayout withoutInternals) {
     private static final PartLayout IGNORED = new PartLayout(Role.IGNORED, List.of());
 
     private static final String TRACKED_COLLECTIONS = UndoLog.class.getPackageName() + ".collections";
@@ -69,6 +72,10 @@ public record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         UNWOVEN
     }
 
+    private PartLayout(Role role, List<Codec<?, ?>> codecs) {
+        this(role, codecs, null);
+    }
+
     public static PartLayout of(Object object) {
         return object instanceof String ? IGNORED : LAYOUTS.get(object.getClass());
     }
@@ -86,11 +93,10 @@ public record PartLayout(Role role, List<Codec<?, ?>> codecs) {
      * saved with the object, which must count as changed if any of them has changed.
      */
     public PartLayout forWalk(Object object) {
-        boolean hasInternals = role == Role.UNWOVEN && codecs.contains(InternalsCodec.INSTANCE);
-        if (!hasInternals || (object instanceof Serializable && Libraries.writesContents(object.getClass()))) {
+        if (role != Role.UNWOVEN || withoutInternals == null) {
             return this;
         }
-        return new PartLayout(role, codecs.subList(0, codecs.size() - 1)); // That codec is the last one.
+        return object instanceof Serializable && Libraries.writesContents(object.getClass()) ? this : withoutInternals;
     }
 
     private static PartLayout examine(Class<?> type) {
@@ -153,11 +159,13 @@ public record PartLayout(Role role, List<Codec<?, ?>> codecs) {
                 new ArrayList<>(ofJdk(jdkSuperclass(declared)).codecs());
         if (!fields.isEmpty()) {
             codecs.add(new ReflectedFields(fields));
-            if (!isRecordOrLambda(type) && Libraries.hasLibraryState(type)) {
-                codecs.add(InternalsCodec.INSTANCE);
-            }
         }
-        return codecs.isEmpty() ? IGNORED : new PartLayout(roleOfApplication(type), List.copyOf(codecs));
+        PartLayout own = codecs.isEmpty() ? IGNORED : new PartLayout(roleOfApplication(type), List.copyOf(codecs));
+        if (fields.isEmpty() || isRecordOrLambda(type) || !Libraries.hasLibraryState(type)) {
+            return own;
+        }
+        codecs.add(InternalsCodec.INSTANCE);
+        return new PartLayout(own.role, List.copyOf(codecs), own);
     }
 
     /** Returns the state fields of a type, from the class {@code declared} up to the nearest superclass in the JDK. */

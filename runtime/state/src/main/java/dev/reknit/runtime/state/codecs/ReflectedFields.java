@@ -59,4 +59,74 @@ public final class ReflectedFields extends Codec<Object, @Nullable Object[]> {
             }
         }
     }
+
+    // ---- copies that allocate nothing: each field has the same index in an array of references and one of numbers
+
+    public int count() {
+        return fields.length;
+    }
+
+    /** Copies the fields of an object to the elements from an offset on. */
+    public void copyTo(Object object, @Nullable Object[] references, long[] numbers, int offset) {
+        try {
+            for (int i = 0; i < fields.length; i++) {
+                if (fields[i].getType().isPrimitive()) {
+                    numbers[offset + i] = bitsOf(fields[i], object);
+                } else {
+                    references[offset + i] = fields[i].get(object);
+                }
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Returns whether a field of an object has changed since {@link #copyTo}. */
+    public boolean differsFrom(Object object, @Nullable Object[] references, long[] numbers, int offset) {
+        try {
+            for (int i = 0; i < fields.length; i++) {
+                if (fields[i].getType().isPrimitive()
+                        ? numbers[offset + i] != bitsOf(fields[i], object)
+                        : references[offset + i] != fields[i].get(object)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Returns the values that {@link #copyTo} has copied, as {@link #read} would have returned them. */
+    public @Nullable Object[] valuesIn(@Nullable Object[] references, long[] numbers, int offset) {
+        @Nullable Object[] values = new @Nullable Object[fields.length];
+        for (int i = 0; i < fields.length; i++) {
+            Class<?> type = fields[i].getType();
+            values[i] = type.isPrimitive() ? box(type, numbers[offset + i]) : references[offset + i];
+        }
+        return values;
+    }
+
+    private static long bitsOf(Field field, Object object) throws IllegalAccessException {
+        Class<?> type = field.getType();
+        if (type == boolean.class) {
+            return field.getBoolean(object) ? 1 : 0;
+        }
+        return type == double.class || type == float.class
+                ? Double.doubleToLongBits(field.getDouble(object))
+                : field.getLong(object);
+    }
+
+    private static Object box(Class<?> type, long bits) {
+        return switch (type.getName()) {
+            case "boolean" -> bits != 0;
+            case "byte" -> (byte) bits;
+            case "short" -> (short) bits;
+            case "char" -> (char) bits;
+            case "int" -> (int) bits;
+            case "float" -> (float) Double.longBitsToDouble(bits);
+            case "double" -> Double.longBitsToDouble(bits);
+            default -> bits;
+        };
+    }
 }

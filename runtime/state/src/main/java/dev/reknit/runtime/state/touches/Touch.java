@@ -38,6 +38,9 @@ public final class Touch {
     /** The position of the end of the undo log when the copy was made. */
     public int position;
 
+    /** The same when the touch was added to its scope's list. It is higher for a copy that was made earlier. */
+    public int listedAt;
+
     /** Whether the object is known to be a part. If not, a later search of the state may show that it is one. */
     public boolean certain;
 
@@ -83,6 +86,16 @@ public final class Touch {
                 before.add(contents);
             }
         }
+    }
+
+    /** Creates an uncertain touch from an earlier copy of an object that then had no owner and no lock. */
+    Touch(Saved<?, ?> contents, long mark, int position) {
+        this.mark = mark;
+        this.claim = 0;
+        this.lock = null;
+        this.object = contents.object();
+        this.position = position;
+        before = List.of(contents);
     }
 
     /** Returns whether restoring this copy could undo the change of another call. */
