@@ -247,7 +247,7 @@ final class Touches {
         if (log.completion == null || scope.isInReadOnly || scope.hasTouched(object) || scope.hasCopied(object)) {
             return;
         }
-        Residence receiver = residenceOf(scope.receiver());
+        Residence receiver = residenceOf(nearestDurableCall(scope).receiver());
         if (ScopeSlot.hasWriteGuards && mayJoinExactState(object)) {
             Depth depth = object instanceof Marked ? Depth.OBJECT : Depth.UNTRACKED;
             PartWalk.Visitor copy = (part, layout, certain) -> copyIfUnowned(scope, part, certain);
@@ -255,6 +255,15 @@ final class Touches {
         } else if (receiver != null && CopyRules.isCopied(object) && receiver.mayAdd(object)) {
             copyIfUnowned(scope, object, /* isCertain= */ false);
         }
+    }
+
+    /** Skips the calls on objects that are not durable, such as a checkpointed service that assigns ids. */
+    private LogScope nearestDurableCall(LogScope innermost) {
+        LogScope scope = innermost;
+        while (scope.listener() == null && scope.depth > 0) {
+            scope = log.scope(scope.depth - 1);
+        }
+        return scope;
     }
 
     private boolean mayJoinExactState(Object entity) {

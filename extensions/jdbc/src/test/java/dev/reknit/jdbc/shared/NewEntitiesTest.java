@@ -1,0 +1,122 @@
+package dev.reknit.jdbc.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.acme.Bookings.Booking;
+import com.acme.Bookings.Kind;
+import dev.reknit.runtime.store.StoreException;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A call copies the unsaved entities that it uses, so that it can restore those that it has stored. */
+@Tag("integration")
+@Timeout(120)
+class NewEntitiesTest extends TwoBookingNodes {
+    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 600 : 40;
+
+    private static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("reknit.seed", new Random().nextLong(Long.MAX_VALUE / 2));
+        return LongStream.range(first, first + PROGRAMS);
+    }
+
+    @ParameterizedTest(name = "-Dreknit.seed={0}")
+    @MethodSource("seeds")
+    void randomCallWhoseCommitFails_restoresTheEntitiesThatItHasStored(long seed) {
+        start("on", Kind.UNWOVEN);
+        Random random = new Random(seed);
+        boolean isAtomic = seed % 2 == 0;
+        List<Booking> entities = Stream.generate(() -> here.create(Kind.UNWOVEN))
+                .limit(1 + random.nextInt(5))
+                .toList();
+        Runnable steps = randomSteps(random, entities, 3, /* maySave= */ true);
+        Function<Runnable, Runnable> ending =
+                end -> sequence(List.of(steps, () -> here.saveAll(entities, () -> {}), end));
+
+        assertThatThrownBy(() -> call(isAtomic, ending.apply(this::failCommit)))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContaining("not committed");
+        assertThat(entities).map(NewEntitiesTest::describe).containsOnly("null, version 0: 100");
+
+        call(isAtomic, ending.apply(() -> {}));
+        for (Booking each : entities) {
+            assertThat(describe(there.find(each.id()))).isEqualTo(describe(each));
+        }
+    }
+
+    private void call(boolean isAtomic, Runnable body) {
+        if (isAtomic) {
+            here.atomically(body);
+        } else {
+            here.saveAll(List.of(), body);
+        }
+    }
+
+    /**
+     * Returns reads, changes and saves of the entities, in nested calls of each kind, some of which fail. Those
+     * save nothing, since an exception restores no new entity unless the store is exact.
+     */
+    private Runnable randomSteps(Random random, List<Booking> entities, int depth, boolean maySave) {
+        return sequence(Stream.generate(() -> randomStep(random, entities, depth, maySave))
+                .limit(random.nextInt(5))
+                .toList());
+    }
+
+    private Runnable randomStep(Random random, List<Booking> entities, int depth, boolean maySave) {
+        Booking entity = entities.get(random.nextInt(entities.size()));
+        int amount = random.nextInt(3) - 1;
+        if (depth == 0 || random.nextBoolean()) {
+            return here.addition(entity, amount);
+        }
+        boolean fails = random.nextInt(3) == 0;
+        Runnable steps = randomSteps(random, entities, depth - 1, maySave && !fails);
+        Runnable body = fails ? sequence(List.of(steps, NewEntitiesTest::fail)) : steps;
+        Runnable nested = switch (random.nextInt(maySave && !fails ? 3 : 2)) {
+            case 0 -> () -> here.pay(entity, amount, body);
+            case 1 -> () -> here.pay(entity, 0, here.checkpointed(body));
+            default -> () -> here.saveAll(List.of(entity), body);
+        };
+        return () -> {
+            try {
+                nested.run();
+            } catch (Failure handled) {
+                // The enclosing call continues.
+            }
+        };
+    }
+
+    /** Breaks the connection, and has the other application commit first, so that the commit certainly fails. */
+    private void failCommit() {
+        one.wire.cutAt(one.wire.messages() + 1, false);
+        one.wire.before(
+                one.wire.messages() + 2,
+                () -> other.start(() -> {
+                            payThere(1, 1);
+                            return true;
+                        })
+                        .join());
+    }
+
+    private static Runnable sequence(List<Runnable> tasks) {
+        return () -> tasks.forEach(Runnable::run);
+    }
+
+    private static void fail() {
+        throw new Failure();
+    }
+
+    private static String describe(Booking booking) {
+        return booking.id() + ", version " + booking.version() + ": " + booking.credit();
+    }
+}
