@@ -96,16 +96,8 @@ class NewEntitiesTest extends TwoBookingNodes {
         };
     }
 
-    /** Breaks the connection, and has the other application commit first, so that the commit certainly fails. */
     private void failCommit() {
-        one.wire.cutAt(one.wire.messages() + 1, false);
-        one.wire.before(
-                one.wire.messages() + 2,
-                () -> other.start(() -> {
-                            payThere(1, 1);
-                            return true;
-                        })
-                        .join());
+        FailingCommit.arrange(one, other, () -> payThere(1, 1));
     }
 
     private static Runnable sequence(List<Runnable> tasks) {

@@ -66,7 +66,7 @@ abstract class CopyingScope extends Scope {
     @Nullable
     ScopeTouches touches;
 
-    /** Held weakly, so that later calls reuse arrays of any size, but an idle thread retains none. */
+    /** Held weakly, so that later calls reuse arrays of any size, until a garbage collection frees them. */
     private @Nullable WeakReference<EntityCopies> spareEntityCopies;
 
     /** Null until needed. */

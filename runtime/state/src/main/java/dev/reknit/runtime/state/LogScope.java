@@ -540,7 +540,11 @@ public final class LogScope extends CopyingScope {
         } catch (RuntimeException | VirtualMachineError unresolved) {
             // Ignored: the objects that are already known to be parts are still restored.
         }
-        return touches().toRestore(startPosition);
+        List<Touch> restored = touches().toRestore(startPosition);
+        if (depth == 0) {
+            log.touches().addNewTables(restored);
+        }
+        return restored;
     }
 
     /** Prepares the touches of a nested scope that was rolled back for the enclosing scope, which adopts them. */

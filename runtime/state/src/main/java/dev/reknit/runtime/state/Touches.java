@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.PartLayout.Role;
 import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.touches.EntityTables;
 import dev.reknit.runtime.state.touches.KeptParts;
 import dev.reknit.runtime.state.touches.PartWalk;
 import dev.reknit.runtime.state.touches.PartWalk.Depth;
@@ -92,6 +93,9 @@ final class Touches {
 
     /** Whether the outermost call has handed work to another thread. */
     private boolean forked;
+
+    /** Null until the outermost call has used a new entity that may have a table. */
+    private @Nullable EntityTables entityTables;
 
     /** How much the running {@link #walk} has copied, as measured by {@link Saved#sizeOf}. */
     private long copyCost;
@@ -281,7 +285,7 @@ final class Touches {
         return object == null ? null : InstanceLock.of(object).residence();
     }
 
-    private static void copyIfUnowned(LogScope scope, Object part, boolean isCertain) {
+    private void copyIfUnowned(LogScope scope, Object part, boolean isCertain) {
         if (Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty() && !scope.hasCopied(part)) {
             PartLayout layout = PartLayout.of(part).forWalk(part);
             if (isCertain) {
@@ -289,6 +293,23 @@ final class Touches {
             } else {
                 scope.touches().addEntity(part, layout);
             }
+            if (layout.role() == Role.UNWOVEN && EntityTables.mayBeIn(part)) {
+                copyTables(part);
+            }
+        }
+    }
+
+    private void copyTables(Object entity) {
+        if (entityTables == null) {
+            entityTables = new EntityTables();
+        }
+        entityTables.copyFrom(entity, this::isKnownPart);
+    }
+
+    /** Adds the tables of the entities that a record has made parts to the touches that the outermost scope restores. */
+    void addNewTables(List<Touch> restored) {
+        if (entityTables != null) {
+            restored.addAll(0, entityTables.ofParts(this::isKnownPart));
         }
     }
 
@@ -520,6 +541,9 @@ final class Touches {
     /** Resets the per-scope caches. Called when a scope has ended. */
     void closed() {
         forked &= log.depth() > 0;
+        if (entityTables != null && log.depth() == 0) {
+            entityTables = null;
+        }
         if (skippedEpoch != 0) {
             clearSkipped();
             skippedEpoch = 0;
