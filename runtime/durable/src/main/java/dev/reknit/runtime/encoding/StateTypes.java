@@ -11,6 +11,7 @@ import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.types.AssignableTypes;
 import dev.reknit.runtime.encoding.types.CodecSerializer;
 import dev.reknit.runtime.encoding.types.Codecs;
 import dev.reknit.runtime.encoding.types.ConstantSerializer;

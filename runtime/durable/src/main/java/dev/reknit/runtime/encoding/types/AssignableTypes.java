@@ -1,17 +1,17 @@
-package dev.reknit.runtime.encoding;
+package dev.reknit.runtime.encoding.types;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /** Lists the types to which the instances of a class can be assigned. Thread-safe. */
-final class AssignableTypes extends ClassValue<Class<?>[]> {
+public final class AssignableTypes extends ClassValue<Class<?>[]> {
     private static final AssignableTypes ALL = new AssignableTypes();
 
     private AssignableTypes() {}
 
     /** Returns the class, followed by its superclasses and interfaces. The caller must not change the array. */
-    static Class<?>[] of(Class<?> type) {
+    public static Class<?>[] of(Class<?> type) {
         return ALL.get(type);
     }
 
