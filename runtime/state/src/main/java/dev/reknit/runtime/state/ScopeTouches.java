@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods are called in this order:
  *
  * <ol>
- *   <li>While the body runs: {@link #add}, {@link #addEntity} or {@link #addUnlocked} for each touched object, and {@link #reportRecent}
- *       before a nested journaled call, whose record must follow the changes so far.
+ *   <li>While the body runs: {@link #add}, {@link #addEntity} or {@link #addUnlocked} for each touched object, and
+ *       {@link #reportRecent} before a nested journaled call, whose record must follow the changes so far.
  *   <li>For a commit: {@link #report}, and outside a transaction {@link #retainReported}.
  *   <li>For a rollback: {@link #report} and {@link #toRestore} before it, and in a nested scope {@link #rolledBack}
  *       after it.
@@ -125,7 +125,7 @@ final class ScopeTouches {
         }
     }
 
-    /** Gives an entity a recent copy without a touch. Returns false if it has a touch, or differs from its first copy. */
+    /** Gives an entity a recent copy. Returns false if it has a touch, or differs from its first copy. */
     private boolean tryAddEntity(Object entity, ReflectedFields codec, int position) {
         if (byObject.containsKey(entity)) {
             return false;

@@ -306,7 +306,7 @@ final class Touches {
         entityTables.copyFrom(entity, this::isKnownPart);
     }
 
-    /** Adds the tables of the entities that a record has made parts to the touches that the outermost scope restores. */
+    /** Adds the tables that a failed record has made parts to the touches that the outermost scope restores. */
     void addNewTables(List<Touch> restored) {
         if (entityTables != null) {
             restored.addAll(0, entityTables.ofParts(this::isKnownPart));

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of the objects that one call may add to a shared store, in arrays that the next call reuses. A call only
- * reads most such objects, so a copy allocates nothing until {@link #take} converts it into a {@link Touch}. Until then,
- * it stands for a touch that is neither certain nor reported. Belongs to one thread.
+ * reads most such objects, so a copy allocates nothing until {@link #take} converts it into a {@link Touch}. Until
+ * then, it stands for a touch that is neither certain nor reported. Belongs to one thread.
  *
- * <p>Copies are numbered from 0, in the order of their positions in the undo log. Each has a range at the same offset of
- * {@code references} and {@code numbers}: the entity and its codec, beside its mark, and then one element for each field.
- * A copy that is <i>taken</i> keeps its range, but has no codec.
+ * <p>Copies are numbered from 0, in the order of their positions in the undo log. Each has a range at the same offset
+ * of {@code references} and {@code numbers}. Its first element is the entity, with its mark as the number. Then follow
+ * the codec, and one element for each field. A copy that is <i>taken</i> keeps its range, but has no codec.
  */
 public final class EntityCopies {
     /** The result of {@link #find} for an object without a copy. */
@@ -78,7 +78,7 @@ public final class EntityCopies {
         setRecent(copy);
     }
 
-    /** Makes space for a copy. The tested array grows last, so a later call repeats a step that has run out of memory. */
+    /** Makes space for a copy. The tested array grows last, so a step that runs out of memory is repeated later. */
     private void reserve(int end) {
         if (end > references.length) {
             numbers = Arrays.copyOf(numbers, 2 * end);
