@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.Durability;
+import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.JdbcStore;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.Till;
@@ -169,6 +170,8 @@ public abstract class CarriedTailsTest {
     void callersThatHoldTheWholePool_commitAfterAllSessionsHaveEnded() throws Exception {
         start(pool);
         program.pay(1);
+        // HikariCP fills its pool in the background, and the eviction would miss a connection that it has yet to add.
+        Instance.await(() -> pool.getHikariPoolMXBean().getTotalConnections() == pool.getMaximumPoolSize());
         server().endSessions();
         pool.getHikariPoolMXBean().softEvictConnections();
         ExecutorService threads = Executors.newFixedThreadPool(12);
