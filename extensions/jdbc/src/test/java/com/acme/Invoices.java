@@ -1,7 +1,5 @@
 package com.acme;
 
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,8 +18,13 @@ public interface Invoices {
     List<Long> storedIds();
 
     final class Invoice {
-        private final Set<Item> items = new HashSet<>();
-        private final Map<Item, String> labels = new HashMap<>();
+        private final Set<Item> items;
+        private final Map<Item, String> labels;
+
+        public Invoice(Set<Item> items, Map<Item, String> labels) {
+            this.items = items;
+            this.labels = labels;
+        }
 
         public Set<Item> items() {
             return items;
@@ -42,7 +45,7 @@ public interface Invoices {
         }
     }
 
-    final class Item {
+    final class Item implements Comparable<Item> {
         private long id;
 
         public long id() {
@@ -51,6 +54,11 @@ public interface Invoices {
 
         public void setId(long id) {
             this.id = id;
+        }
+
+        @Override
+        public int compareTo(Item other) {
+            return Long.compare(id, other.id);
         }
 
         @Override

@@ -300,10 +300,19 @@ final class Touches {
     }
 
     private void copyTables(Object entity) {
+        refreshLockedStates();
+        if (lockedStates.isEmpty()) {
+            return;
+        }
         if (entityTables == null) {
             entityTables = new EntityTables();
         }
-        entityTables.copyFrom(entity, this::isKnownPart);
+        UndoLog paused = UndoLog.pause();
+        try {
+            entityTables.copyFrom(entity, lockedStates);
+        } finally {
+            UndoLog.resume(paused);
+        }
     }
 
     /** Adds the tables that a failed record has made parts to the touches that the outermost scope restores. */
