@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import static dev.reknit.jdbc.shared.Allocations.allocatedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import static dev.reknit.jdbc.shared.Allocations.allocatedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Turnover;
@@ -60,7 +61,7 @@ class CostOfArgumentsTest {
         List<Receipt> receipts = Stream.generate(() -> new Receipt().withAmount(AMOUNT))
                 .limit(count)
                 .toList();
-        return LongStream.generate(() -> TwoBookingNodes.allocatedBy(() -> call.accept(receipts)))
+        return LongStream.generate(() -> allocatedBy(() -> call.accept(receipts)))
                 .limit(CALLS)
                 .min()
                 .orElseThrow();

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.acme.Bookings;
 import com.acme.Bookings.Booking;
 import com.acme.Bookings.Kind;
-import com.sun.management.ThreadMXBean;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -88,12 +86,5 @@ abstract class TwoBookingNodes {
                 return true;
             });
         });
-    }
-
-    static long allocatedBy(Runnable task) {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
-        task.run();
-        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 }
