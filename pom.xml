@@ -56,7 +56,7 @@
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
         <!-- .ci/coverage passes its agent in this property. -->
         <argLine></argLine>
-        <!-- The test tiers of docs/modules-and-tests.md.
+        <!-- The test tiers of docs/contribute/modules-and-tests.md.
              An execution runs by default if it is in verify.phase, with -Pfull if
              it is in full.phase, and with -Pslow if it is in slow.phase. A module with cases tagged "smoke" sets
              smoke.phase to verify.phase. A module with only integration tests sets unit.phase to none, and
@@ -767,7 +767,7 @@
                 </pluginManagement>
             </build>
         </profile>
-        <!-- Deploys jars, sources and javadoc to the folder release.repository; see docs/installation.md. -->
+        <!-- Deploys jars, sources and javadoc to the folder release.repository; see docs/setup/installation.md. -->
         <profile>
             <id>release</id>
             <properties>

@@ -128,7 +128,7 @@
                             <createDependencyReducedPom>true</createDependencyReducedPom>
                             <artifactSet>
                                 <excludes>
-                                    <!-- The application's own; see docs/agent.md, "The log". -->
+                                    <!-- The application's own; see docs/setup/agent.md, "The log". -->
                                     <exclude>org.slf4j:*</exclude>
                                     <exclude>org.jspecify:*</exclude>
                                 </excludes>

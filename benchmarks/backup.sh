@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures backups, and prints the figures of docs/backup.md.
+# Measures backups, and prints the figures of docs/state/backup.md.
 #
 #   benchmarks/backup.sh            of the JDK and the sources of this project
 #   benchmarks/backup.sh FOLDER...  of other folders, which are copied first

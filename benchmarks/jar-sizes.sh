@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the size of each installed library, alone and with its runtime dependencies, for docs/installation.md.
+# Prints the size of each installed library, alone and with its runtime dependencies, for docs/setup/installation.md.
 # Run "mvn install -Dquick" first. Arguments go to Maven.
 set -euo pipefail
 cd "$(dirname "$0")/.."

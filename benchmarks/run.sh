@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the benchmarks and writes benchmarks/target/results/<version of Java>/*.json.
 #
-#   benchmarks/run.sh           all of them; the tables in docs/performance.md are replaced
+#   benchmarks/run.sh           all of them; the tables in docs/performance/README.md are replaced
 #   benchmarks/run.sh FILTER    those whose name matches a regular expression, such as FirstCall,
 #                               Startup or 'Breaker|Stack' or State or Store; the tables are printed
 #   benchmarks/run.sh --state   those of state, as FILTER State; table and plot in docs/ are replaced
@@ -23,7 +23,7 @@ if [ "${1:-}" = "--smoke" ]; then
 fi
 page=()
 if [ $# -eq 0 ] || [ "$1" = "--state" ] || [ "$1" = "--store" ]; then
-    page=(../docs/performance.md)
+    page=(../docs/performance/README.md)
 fi
 filter="${1:-.*}"
 filter="${filter/#--state/^State}"

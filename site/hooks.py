@@ -1,7 +1,8 @@
 """Turns the repository's Markdown into a site, so that the pages need nothing but plain Markdown.
 
 Pages keep their paths. A source file or folder that a page links to becomes a page under source/,
-so every link also works offline. The navigation is the lists of docs/README.md.
+so every link also works offline. The navigation is the lists of docs/README.md. The former address of
+each page in moved.txt redirects to the present one.
 """
 
 import posixpath
@@ -14,6 +15,7 @@ from mkdocs.structure.files import File, InclusionLevel
 ROOT = Path(__file__).resolve().parent.parent
 JAVADOC = ROOT / "target" / "manual-javadoc"
 INDEX = "docs/README.md"
+MOVED = ROOT / "site" / "moved.txt"
 IMAGES = (".png", ".svg")
 MAX_LINKED_FILES = 20
 
@@ -23,12 +25,22 @@ ENTRY = re.compile(r"\[([^]]+)\]\(([^)#]+\.md)\)")
 BUILD_OUTPUT = re.compile(r"(^|/)(target/|\.)")
 ITEM = re.compile(r"(-|\d+\.) ")
 
+REDIRECT = """<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<title>This page has moved</title>
+<script>location.replace("{url}" + location.search + location.hash)</script>
+<noscript><meta http-equiv="refresh" content="0; url={url}"></noscript>
+<p>This page has <a href="{url}">moved</a>.</p>
+</html>
+"""
+
 # Search ranks guides first, and history and internals last. The first match applies.
 SEARCH_WEIGHTS = [
     (re.compile(r"CHANGELOG|older-upgrades|format|undeclared|docs/README"), 0.3),
-    (re.compile(r"CONTRIBUTING|architecture|modules-and-tests|releasing|robustness"), 0.3),
+    (re.compile(r"CONTRIBUTING|architecture|docs/contribute/(?!extending)"), 0.3),
     (re.compile(r"events|performance|samples/|scenarios/|resilience4j|spring-retry|microprofile"), 0.6),
-    (re.compile(r"docs/(policies/)?[^/]+$"), 1.1),
+    (re.compile(r"docs/(calls|state|setup|operate)/|docs/reference/(cli|properties|limits|weave-report|compatibility|glossary)"), 1.1),
 ]
 
 
@@ -78,6 +90,18 @@ def on_files(files, config):
             in_manual = path.startswith("docs/") and path.endswith(".md")
             inclusion = InclusionLevel.INCLUDED if in_manual else InclusionLevel.NOT_IN_NAV
             files.append(File.generated(config, site_path(path), content=content, inclusion=inclusion))
+    add_redirects(files, config)
+
+
+def add_redirects(files, config):
+    for line in MOVED.read_text("utf-8").splitlines():
+        if line and not line.startswith("#"):
+            former, present = ("docs/" + each for each in line.split())
+            page = files.get_file_from_path(present)
+            if page is None or (ROOT / former).exists():
+                raise PluginError(f"{MOVED} says that {former} has moved to {present}; correct that line")
+            url = posixpath.relpath(page.url, posixpath.dirname(former))
+            files.append(File.generated(config, former.removesuffix(".md") + ".html", content=REDIRECT.format(url=url)))
 
 
 def on_page_markdown(markdown, page, config, files):

@@ -10,7 +10,7 @@
     <artifactId>reknit-scenarios-starter</artifactId>
     <packaging>pom</packaging>
     <name>Reknit: scenarios, new projects with Spring Boot</name>
-    <description>Builds and runs the project of docs/spring-boot.md, on the oldest and on the newest Spring Boot.</description>
+    <description>Builds and runs the project of docs/setup/spring-boot.md, on the oldest and on the newest Spring Boot.</description>
 
     <!-- What the projects name, so that it is in their repository. -->
     <dependencies>

@@ -28,7 +28,8 @@ import java.lang.annotation.Target;
  *
  * <p>{@link Journaled} calls run on every member in the same order, so they must be deterministic. Any other method that
  * changes the object is rolled back, and throws. Arguments and mutable results are copies. A member may construct
- * temporary instances for its snapshots, so keep constructors free of side effects. See {@code docs/replication.md}.
+ * temporary instances for its snapshots, so keep constructors free of side effects. See
+ * {@code docs/state/replication.md}.
  */
 @Documented
 @Inherited

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param tiers the tier of each listed top-level type, by qualified name
  */
 public record SupportedTypes(Map<String, Tier> tiers) {
-    /** The audience of a type; {@code docs/compatibility.md} states the promise for each. */
+    /** The audience of a type; {@code docs/reference/compatibility.md} states the promise for each. */
     public enum Tier {
         API,
         SPI,

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each command in {@code docs/cli.md} prints what the document shows. */
+/** Each command in {@code docs/reference/cli.md} prints what the document shows. */
 @Timeout(60)
 class DocumentTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "cli.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference/cli.md");
     private static final Pattern SESSION = Pattern.compile("```console\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern COMMAND = Pattern.compile("\\$ reknit (.*)\\n((?:(?!\\$ ).*\\n)*)");
 

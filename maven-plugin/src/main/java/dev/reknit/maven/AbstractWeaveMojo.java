@@ -57,7 +57,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private boolean failOnError;
 
     /**
-     * Rule files, which apply policies to methods selected by pointcuts; see {@code docs/rules.md}. They are read
+     * Rule files, which apply policies to methods selected by pointcuts; see {@code docs/calls/rules.md}. They are read
      * before {@code reknit.rules} in the project's folder and on the class path, which are found automatically.
      */
     @Parameter(property = "reknit.rules")

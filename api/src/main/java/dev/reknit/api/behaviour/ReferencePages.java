@@ -25,7 +25,7 @@ final class ReferencePages {
     ReferencePages(Path checkout) throws IOException {
         for (String page : List.of("properties.md", "cli.md", "limits.md")) {
             String section = "";
-            for (String line : Files.readAllLines(checkout.resolve("docs").resolve(page))) {
+            for (String line : Files.readAllLines(find(checkout, page))) {
                 if (line.startsWith("## ")) {
                     section = line.substring(3);
                 } else if (line.startsWith("| ")) {
@@ -33,6 +33,12 @@ final class ReferencePages {
                 }
             }
         }
+    }
+
+    /** Up to 0.1.0-M10, these pages are at the top of the manual. */
+    private static Path find(Path checkout, String page) {
+        Path file = checkout.resolve("docs/reference").resolve(page);
+        return Files.exists(file) ? file : checkout.resolve("docs").resolve(page);
     }
 
     private void addRow(String page, String section, String[] cells) {

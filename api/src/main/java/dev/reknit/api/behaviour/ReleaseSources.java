@@ -120,9 +120,10 @@ final class ReleaseSources {
 
     /** Returns the tests that another checkout does not have in the same form, with the same fixtures and pages. */
     Set<JavaSource> testsChangedIn(Path current) throws IOException {
-        Set<String> files = changed(testFiles, current);
+        MovedPages moved = new MovedPages(current);
+        Set<String> files = changed(testFiles, current, moved);
         files.removeIf(each -> each.startsWith(LAUNCHER));
-        Set<String> changedPages = changed(pages, current);
+        Set<String> changedPages = changed(pages, current, moved);
         Set<JavaSource> changed = tests().stream()
                 .filter(test -> withFixtures(List.of(test)).stream()
                         .anyMatch(each -> files.contains(each.path())
@@ -157,10 +158,11 @@ final class ReleaseSources {
         return naming.isEmpty() ? ofModule : naming;
     }
 
-    private Set<String> changed(List<String> paths, Path current) throws IOException {
+    private Set<String> changed(List<String> paths, Path current, MovedPages moved) throws IOException {
         Set<String> changed = new HashSet<>();
         for (String each : paths) {
-            if (!Files.exists(current.resolve(each)) || isEdited(each, current)) {
+            Path successor = current.resolve(moved.presentPath(each));
+            if (!Files.exists(successor) || isEdited(each, successor, moved)) {
                 changed.add(each);
             }
         }
@@ -168,11 +170,21 @@ final class ReleaseSources {
     }
 
     /** A source among the resources is data for a test, so its comments count. */
-    private boolean isEdited(String path, Path current) throws IOException {
+    private boolean isEdited(String path, Path successor, MovedPages moved) throws IOException {
         String before = withoutTier(root.resolve(path));
-        String after = withoutTier(current.resolve(path));
-        return !before.equals(after)
-                && !(COMPILED.matcher(path).matches() && TestCode.isSame(before, after, testAnnotations));
+        String after = withoutTier(successor);
+        if (before.equals(after)) {
+            return false;
+        }
+        if (COMPILED.matcher(path).matches()) {
+            return !TestCode.isSame(moved.withFormerPaths(before), moved.withFormerPaths(after), testAnnotations);
+        }
+        return !pages.contains(path) || !withoutLinkTargets(before).equals(withoutLinkTargets(after));
+    }
+
+    /** The targets change whenever this page or another one moves. */
+    private static String withoutLinkTargets(String page) {
+        return page.replaceAll("]\\([^)\\s]*\\)", "]");
     }
 
     /** A test that has moved to {@code -Pfull}, or has left cases to {@code -Pslow}, is still the same test. */

@@ -59,7 +59,8 @@ class StructuralTestsTest {
     }
 
     private List<String> lostBy(String pattern, String replacement) throws IOException {
-        for (String page : List.of("docs/properties.md", "docs/cli.md", "docs/limits.md")) {
+        for (String page :
+                List.of("docs/reference/properties.md", "docs/reference/cli.md", "docs/reference/limits.md")) {
             write(current, page, Files.readString(ROOT.resolve(page)).replaceAll(pattern, replacement));
         }
         return new ReferencePages(ROOT).lostIn(new ReferencePages(current));

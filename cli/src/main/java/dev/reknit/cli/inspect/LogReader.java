@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the journal of a store ({@code docs/format.md}) into events, from its beginning. Needs no application classes.
- * Not thread-safe.
+ * Turns the journal of a store ({@code docs/reference/format.md}) into events, from its beginning. Needs no application
+ * classes. Not thread-safe.
  */
 public final class LogReader implements RecordReader {
     private final Holdings holdings;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The cases that {@code docs/cli.md} does not show; {@code DocumentTest} checks that page. */
+/** The cases that {@code docs/reference/cli.md} does not show; {@code DocumentTest} checks that page. */
 @Timeout(60)
 class CommandsTest {
     @TempDir

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The output of {@code reknit log} beyond what {@code docs/cli.md} shows. */
+/** The output of {@code reknit log} beyond what {@code docs/reference/cli.md} shows. */
 @Timeout(60)
 class LogTest {
     @TempDir

@@ -307,7 +307,7 @@ class OperatorYearTest {
         }
     }
 
-    /** The procedure of {@code docs/security.md}. */
+    /** The procedure of {@code docs/operate/security.md}. */
     private void rotateKey() throws IOException {
         String former = "k" + key;
         String next = "k" + ++key;

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens replicated stores, as {@code docs/replication.md} describes. A store with one member is a folder.
+ * Opens replicated stores, as {@code docs/state/replication.md} describes. A store with one member is a folder.
  *
  * @hidden Internal; not part of the API.
  */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every connection takes part, whether plain JDBC, Spring or an object-relational mapper asks for it. A
  * {@link dev.reknit.Locked} method that is called inside one of its transactions holds the lock until that ends.
- * Supports PostgreSQL, MariaDB, MySQL and H2; see {@code docs/transactions.md}. Thread-safe.
+ * Supports PostgreSQL, MariaDB, MySQL and H2; see {@code docs/state/transactions.md}. Thread-safe.
  */
 public final class AtomicDataSource implements DataSource, AutoCloseable {
     private final DataSource target;

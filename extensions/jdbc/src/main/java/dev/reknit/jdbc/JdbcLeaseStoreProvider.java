@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens lock stores in a database; see {@code docs/locks.md}.
+ * Opens lock stores in a database; see {@code docs/calls/locks.md}.
  *
  * @hidden Internal; not part of the API.
  */

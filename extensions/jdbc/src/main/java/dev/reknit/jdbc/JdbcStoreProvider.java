@@ -21,7 +21,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens stores in databases, as {@code docs/database.md} says.
+ * Opens stores in databases, as {@code docs/state/database.md} says.
  *
  * @hidden Internal; not part of the API.
  */

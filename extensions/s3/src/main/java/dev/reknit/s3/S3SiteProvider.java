@@ -6,7 +6,7 @@ import dev.reknit.runtime.shipping.SiteProvider;
 import java.util.List;
 
 /**
- * Opens sites whose addresses begin with {@code s3://}, as {@code docs/disaster-recovery.md} says.
+ * Opens sites whose addresses begin with {@code s3://}, as {@code docs/operate/disaster-recovery.md} says.
  *
  * @hidden Internal; not part of the API.
  */

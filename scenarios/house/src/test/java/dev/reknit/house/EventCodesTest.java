@@ -33,7 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the tables of {@code docs/events.md} and the places that report events against the declared codes. */
+/**
+ * Checks the tables of {@code docs/reference/events.md} and the places that report events against the declared codes.
+ */
 class EventCodesTest {
     /** The extensions are built before this module, but are not on its class path. */
     private static final ClassLoader EXTENSIONS = new URLClassLoader(
@@ -182,7 +184,7 @@ class EventCodesTest {
         List<Row> rows = new ArrayList<>();
         String topic = "";
         String introduction = "";
-        for (String line : Files.readAllLines(House.root().resolve("docs/events.md"))) {
+        for (String line : Files.readAllLines(House.root().resolve("docs/reference/events.md"))) {
             if (line.startsWith("### reknit.")) {
                 topic = line.substring("### reknit.".length());
                 introduction = "";

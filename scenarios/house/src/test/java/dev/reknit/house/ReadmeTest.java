@@ -28,7 +28,7 @@ class ReadmeTest {
     @Test
     void projectWithSpringBoot_isBuiltAndRun() throws IOException {
         List<String> examples = Pattern.compile("```(?:xml|yaml)\\n(.*?)```", Pattern.DOTALL)
-                .matcher(read("docs/spring-boot.md"))
+                .matcher(read("docs/setup/spring-boot.md"))
                 .results()
                 .map(each -> each.group(1))
                 .toList();

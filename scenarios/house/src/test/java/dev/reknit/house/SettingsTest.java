@@ -58,7 +58,7 @@ class SettingsTest {
                 .results()
                 .findFirst()
                 .orElseThrow();
-        assertThat(firstCells("docs/agent.md", "| key | value |"))
+        assertThat(firstCells("docs/setup/agent.md", "| key | value |"))
                 .containsExactlyInAnyOrder(options.group(1).split(", "));
     }
 
@@ -68,8 +68,8 @@ class SettingsTest {
                 .filter(each -> each.path().contains("/src/main/"))
                 .map(each -> JOINED.matcher(each.text()).replaceAll(""))
                 .collect(Collectors.joining());
-        List<String> cells = firstCells("docs/troubleshooting.md", "| message | cause and fix |");
-        cells.addAll(firstCells("docs/troubleshooting.md", "| error | cause and fix |"));
+        List<String> cells = firstCells("docs/operate/troubleshooting.md", "| message | cause and fix |");
+        cells.addAll(firstCells("docs/operate/troubleshooting.md", "| error | cause and fix |"));
         List<String> messages = cells.stream()
                 .filter(each -> each.contains(" ") && !each.startsWith("Sharing is only")) // the JVM's
                 .toList();

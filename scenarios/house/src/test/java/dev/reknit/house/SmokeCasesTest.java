@@ -22,7 +22,7 @@ class SmokeCasesTest {
 
     @Test
     void taggedClasses_areThoseOfTheList() throws IOException {
-        Stream<String> listed = Files.readString(House.root().resolve("docs/modules-and-tests.md"))
+        Stream<String> listed = Files.readString(House.root().resolve("docs/contribute/modules-and-tests.md"))
                 .replaceAll("(?s)^.*### Smoke cases|\n### .*", "")
                 .lines()
                 .filter(each -> each.startsWith("| "))

@@ -129,7 +129,7 @@ class DeclaredLibrariesTest {
     @ParameterizedTest
     @MethodSource("ways")
     void guide_printsItsLinesAtOnce_andTheJobsSurviveHalts(Way way) throws Exception {
-        String page = Files.readString(Path.of("../../docs/library-state.md"));
+        String page = Files.readString(Path.of("../../docs/state/library-state.md"));
         String source = page.split("```(java quartz)?", -1)[1];
         DeclaringProgram program = new DeclaringProgram(way, folder).build(source, List.of());
 

@@ -111,7 +111,8 @@ class CheckTest {
 
     @Test
     void renameOfTheTutorial_failsAsTheGuideShows_andPassesWithTheAdvice() throws Exception {
-        List<String> versions = Stream.of(Page.of("durable-service.md").text().split("```(java.*)?", -1))
+        List<String> versions = Stream.of(
+                        Page.of("state/durable-service.md").text().split("```(java.*)?", -1))
                 .filter(each -> each.contains("class Stock {"))
                 .toList();
         deploy(versions.get(0) + "class Main { Main() { new Stock().change(\"tea\", 10); } }");
@@ -122,7 +123,7 @@ class CheckTest {
                 check(Build.of(folder, versions.get(1).replace(advice, "")).woven());
 
         forgotten.is(1, advice);
-        assertThat(Page.of("schema-evolution.md").text()).contains(forgotten.text);
+        assertThat(Page.of("state/schema-evolution.md").text()).contains(forgotten.text);
         check(Build.of(folder, versions.get(1)).woven()).is(0, "1 object checked. Every stored value arrives");
         assertThat(files(store)).containsExactlyEntriesOf(before);
     }

@@ -21,7 +21,8 @@ class DurableTutorialTest {
     @Test
     void everyCommand_printsWhatThePageShows() throws Exception {
         try (Terminal terminal = new Terminal(folder)) {
-            assertThat(terminal.follow(Page.of("durable-service.md").text())).isGreaterThan(15);
+            assertThat(terminal.follow(Page.of("state/durable-service.md").text()))
+                    .isGreaterThan(15);
         }
     }
 
@@ -30,8 +31,8 @@ class DurableTutorialTest {
     void service_goesToThreeInstancesAndBack() throws Exception {
         try (PostgresServer database = new PostgresServer("fsync=off");
                 Terminal terminal = new Terminal(folder)) {
-            terminal.follow(Page.of("durable-service.md").text());
-            String guide = Page.of("scaling-out.md")
+            terminal.follow(Page.of("state/durable-service.md").text());
+            String guide = Page.of("state/scaling-out.md")
                     .text()
                     .replace("jdbc:postgresql://localhost/stock?user=stock", database.url());
             assertThat(terminal.follow(guide)).isGreaterThan(15);

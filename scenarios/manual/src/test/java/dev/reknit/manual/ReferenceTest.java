@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 
 /** Checks the reference pages against the code. Events and meters have their own tests. */
 class ReferenceTest {
-    private final Page properties = Page.of("properties.md");
+    private final Page properties = Page.of("reference/properties.md");
 
     @Test
     void storeProperties_areThoseOfAllProviders() {
@@ -92,21 +92,21 @@ class ReferenceTest {
                         Reknit.class.getAnnotation(Command.class).subcommands())
                 .map(each -> each.getAnnotation(Command.class).name())
                 .toList();
-        assertThat(Page.of("cli.md").section("Commands").names())
+        assertThat(Page.of("reference/cli.md").section("Commands").names())
                 .map(each -> each.split(" ")[0])
                 .hasSameElementsAs(commands);
     }
 
     @Test
     void everyArtifact_hasAMaturity() {
-        assertThat(Page.of("compatibility.md").section("Maturity").names())
+        assertThat(Page.of("reference/compatibility.md").section("Maturity").names())
                 .hasSameElementsAs(
-                        Page.of("installation.md").section("Artifacts").names());
+                        Page.of("setup/installation.md").section("Artifacts").names());
     }
 
     @Test
     void metersInTheChecklist_areInTheirReference() {
-        assertThat(Page.of("production.md").names())
+        assertThat(Page.of("operate/production.md").names())
                 .isNotEmpty()
                 .isSubsetOf(Page.of("reference/metrics.md").names());
     }
@@ -138,7 +138,7 @@ class ReferenceTest {
             waits for an outbox                   | runtime.durable.Delivery.LONGEST_WAIT_SECONDS
             """)
     void limit_isThatOfTheCode(String quantity, String constant) throws Exception {
-        assertThat(Page.of("limits.md").rows())
+        assertThat(Page.of("reference/limits.md").rows())
                 .filteredOn(row -> row.get(0).contains(quantity))
                 .map(row -> row.get(1))
                 .containsExactly(String.format(Locale.ROOT, "%,d", constant(constant)));

@@ -44,7 +44,7 @@ class SharedExamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"keyed-objects.md", "atomic.md", "transactions.md"})
+    @ValueSource(strings = {"state/keyed-objects.md", "state/atomic.md", "state/transactions.md"})
     void program_printsWhatThePageShows(String page) throws Exception {
         Matcher program = program(page);
         for (String settings : List.of("", shared())) {
@@ -58,7 +58,7 @@ class SharedExamplesTest {
 
     @Test
     void objectsFromNew_areLoggedBeforeTheirTransactionIsRejected() throws Exception {
-        Matcher program = program("atomic.md");
+        Matcher program = program("state/atomic.md");
         String withNew = program.group(1).replace("Checkpoints.get(Account.class, ", "new Account(");
         try (Terminal terminal = new Terminal(folder)) {
             assertThatThrownBy(() -> run(terminal, withNew, program.group(2), shared()))

@@ -16,7 +16,7 @@ import org.testng.TestNG;
 
 /** Runs every test of the TCK except those of MicroProfile Metrics and Telemetry. */
 class TckTest {
-    /** The count that docs/microprofile.md states. */
+    /** The count that docs/setup/microprofile.md states. */
     private static final int TESTS = 418;
 
     /** Scales the TCK's timeouts, for a busy machine. */

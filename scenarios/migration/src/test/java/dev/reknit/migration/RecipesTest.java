@@ -37,7 +37,7 @@ class RecipesTest {
     @ParameterizedTest
     @CsvSource({"resilience4j, Inventory.java", "spring-retry, Rates.java"})
     void firstExample_becomesThatOfTheManual(String library, String file) throws IOException {
-        String page = library + ".md";
+        String page = "setup/" + library + ".md";
         String before = Example.header(library)
                 + Example.blocks(page, "java " + library).get(0);
 

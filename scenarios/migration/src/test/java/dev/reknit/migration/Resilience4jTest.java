@@ -37,8 +37,8 @@ class Resilience4jTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        peer = new Example("resilience4j.md", "resilience4j", folder);
-        reknit = new Example("resilience4j.md", "reknit", folder);
+        peer = new Example("setup/resilience4j.md", "resilience4j", folder);
+        reknit = new Example("setup/resilience4j.md", "reknit", folder);
     }
 
     @AfterAll

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each pair of examples in {@code spring-retry.md} makes the same attempts, and has the same outcomes. */
 @Tag("integration")
 class SpringRetryTest {
-    private static final String PAGE = "spring-retry.md";
+    private static final String PAGE = "setup/spring-retry.md";
 
     private static Example springRetry;
     private static Example framework;

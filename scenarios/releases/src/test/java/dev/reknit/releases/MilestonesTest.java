@@ -44,7 +44,8 @@ class MilestonesTest {
 
     @Test
     void tableOfTheManual_listsExactlyTheseReleases() throws IOException {
-        String section = read("docs/compatibility.md").replaceFirst("(?s).*\n## Releases\n(.*?)(\n## .*|$)", "$1");
+        String section =
+                read("docs/reference/compatibility.md").replaceFirst("(?s).*\n## Releases\n(.*?)(\n## .*|$)", "$1");
         List<String> rowsWithoutDates = section.lines()
                 .filter(each -> each.startsWith("|"))
                 .skip(2)
@@ -52,7 +53,7 @@ class MilestonesTest {
                 .toList();
 
         assertThat(rowsWithoutDates)
-                .as("the table under \"Releases\" in docs/compatibility.md")
+                .as("the table under \"Releases\" in docs/reference/compatibility.md")
                 .containsExactlyElementsOf(milestones.stream()
                         .map(each -> "| " + each.version() + " | " + each.commit() + " | " + each.storeFormat() + " |")
                         .toList());

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs each client against servers that count executions, and compares the attempts with the table in {@code
- * docs/reference/http-client.md} and {@code docs/policies/undeclared.md}. Closing a server checks that no connection
+ * docs/reference/http-client.md} and {@code docs/reference/undeclared.md}. Closing a server checks that no connection
  * has leaked.
  */
 @ReknitTest
@@ -272,7 +272,7 @@ class ClientMatrixTest {
     private static int documented(Cell cell) throws IOException {
         String attempts = cell.declared
                 ? entry("reference/http-client.md", cell.post ? "a POST" : "a GET", cell)
-                : entry("policies/undeclared.md", cell.library.title, cell).split("/")[cell.post ? 1 : 0];
+                : entry("reference/undeclared.md", cell.library.title, cell).split("/")[cell.post ? 1 : 0];
         return Integer.parseInt(attempts.strip());
     }
 

@@ -96,7 +96,7 @@ class OtherClientsPageTest {
     @Test
     void page_showsTheseClasses() throws IOException {
         String source = Files.readString(Path.of("src/test/java/com/acme/remote/OtherClientsPageTest.java"));
-        String page = Files.readString(Path.of("../../docs/other-clients.md"));
+        String page = Files.readString(Path.of("../../docs/calls/other-clients.md"));
         assertThat(Pattern.compile("(?s)```java \\w+(.*?)```").matcher(page).results())
                 .hasSize(2)
                 .allSatisfy(each -> assertThat(source).containsIgnoringWhitespaces(each.group(1)));

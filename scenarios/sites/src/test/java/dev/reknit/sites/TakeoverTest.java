@@ -36,9 +36,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A second store takes over from the data that the first has shipped to a site, as {@code docs/disaster-recovery.md}
- * describes. The folders are {@code first}, {@code second} and {@code site}. The first argument of {@code reknit} and
- * {@code takeOver} is the expected exit code.
+ * A second store takes over from the data that the first has shipped to a site, as
+ * {@code docs/operate/disaster-recovery.md} describes. The folders are {@code first}, {@code second} and {@code site}.
+ * The first argument of {@code reknit} and {@code takeOver} is the expected exit code.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakeoverTest {

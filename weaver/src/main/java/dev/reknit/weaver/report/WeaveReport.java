@@ -68,8 +68,8 @@ public final class WeaveReport {
     }
 
     /**
-     * Returns the machine-readable report: a JSON document, described in {@code docs/weave-report.md}. The text ends
-     * with a line feed.
+     * Returns the machine-readable report: a JSON document, described in {@code docs/reference/weave-report.md}. The
+     * text ends with a line feed.
      */
     public String json() {
         return JsonReport.of(this);

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of rules. Its form is in {@code docs/rules.md}; in short
+ * A file of rules. Its form is in {@code docs/calls/rules.md}; in short
  *
  * <pre>{@code
  * # remote calls

@@ -30,9 +30,11 @@ import java.util.concurrent.TimeUnit;
 import net.bytebuddy.jar.asm.Type;
 import org.junit.jupiter.api.Test;
 
-/** The weave report has the text and JSON forms that {@code docs/weave-report.md} shows, and correct totals. */
+/**
+ * The weave report has the text and JSON forms that {@code docs/reference/weave-report.md} shows, and correct totals.
+ */
 class WeaveReportTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "weave-report.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference/weave-report.md");
 
     private static final Map<String, String> ORIGINS =
             Map.of("maxRetries", "reknit.rules:7", "jitter", "reknit.properties:3 com.acme.Rates/rate/Retry/jitter");

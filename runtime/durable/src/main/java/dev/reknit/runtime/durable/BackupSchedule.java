@@ -40,9 +40,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up a store on the schedule in {@code reknit.store.<name>.backup.…} ({@code docs/backup.md}). The journal since
- * the last backup is retained until the next backup has copied it. Together the backups therefore contain the whole
- * journal, and the store can be restored to any moment. Thread-safe.
+ * Backs up a store on the schedule in {@code reknit.store.<name>.backup.…} ({@code docs/state/backup.md}). The journal
+ * since the last backup is retained until the next backup has copied it. Together the backups therefore contain the
+ * whole journal, and the store can be restored to any moment. Thread-safe.
  *
  * <p>A schedule goes through these steps:
  *

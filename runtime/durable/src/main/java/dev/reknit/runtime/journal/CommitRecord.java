@@ -8,8 +8,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redo record: the changes that one call has made to the objects of one store. {@code docs/format.md} has the layout.
- * The buffers share their bytes with the data that was read.
+ * A redo record: the changes that one call has made to the objects of one store. {@code docs/reference/format.md} has
+ * the layout. The buffers share their bytes with the data that was read.
  *
  * @param millis the time of the commit, in ms since 1970-01-01T00:00Z
  * @param label the {@link #method} in UTF-8

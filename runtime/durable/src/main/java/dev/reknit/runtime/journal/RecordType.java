@@ -4,7 +4,7 @@ import dev.reknit.runtime.journal.records.JournalRecord;
 import java.nio.ByteBuffer;
 
 /**
- * The types of records in the journal of a store. {@code docs/format.md} has their layouts.
+ * The types of records in the journal of a store. {@code docs/reference/format.md} has their layouts.
  *
  * @hidden Internal; not part of the API.
  */

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The example of a graph in {@code docs/format.md} matches the encoder's output. */
+/** The example of a graph in {@code docs/reference/format.md} matches the encoder's output. */
 class FormatExampleTest {
     private static final class Order implements Saveable {
         static final String reknit$state = """
@@ -96,11 +96,11 @@ class FormatExampleTest {
         explain(2, "object 1");
         assertThat(at).isEqualTo(record.length);
         Path folder = Path.of("").toAbsolutePath();
-        while (folder != null && !Files.exists(folder.resolve("docs/format.md"))) {
+        while (folder != null && !Files.exists(folder.resolve("docs/reference/format.md"))) {
             folder = folder.getParent();
         }
         assertThat(folder).isNotNull();
-        assertThat(Files.readString(folder.resolve("docs/format.md")).replace("\r", ""))
+        assertThat(Files.readString(folder.resolve("docs/reference/format.md")).replace("\r", ""))
                 .as(text.toString())
                 .contains("```\n" + text + "```");
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps locks and leaders in a quorum, as {@code docs/disaster-recovery.md} says.
+ * Keeps locks and leaders in a quorum, as {@code docs/operate/disaster-recovery.md} says.
  *
  * @hidden Internal; not part of the API.
  */

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings {@code reknit.store.<name>.ship.…} ({@code docs/disaster-recovery.md}).
+ * The settings {@code reknit.store.<name>.ship.…} ({@code docs/operate/disaster-recovery.md}).
  *
  * @param every the longest pause between shipments
  * @param maxLossNanos the maximum age of an acknowledged record that the site lacks; {@link Long#MAX_VALUE} if calls

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
-/** A store that keeps a {@link Log} and its {@link Snapshots} in one folder (see {@code docs/format.md}). */
+/** A store that keeps a {@link Log} and its {@link Snapshots} in one folder (see {@code docs/reference/format.md}). */
 public final class FolderStore implements Store {
     /** The file that marks the folder of a standby. Such a folder cannot be opened as a store. */
     public static final String STANDBY = "standby";

@@ -3,7 +3,7 @@
  * {@link dev.reknit.runtime.store.Stores} finds stores by name. The one in a folder has a segmented log with group
  * commit, {@link dev.reknit.runtime.store.Log}, and snapshots; {@link dev.reknit.runtime.store.Folder} abstracts the
  * file system, {@link dev.reknit.runtime.store.Frame} and {@link dev.reknit.runtime.store.FileHeader} define the format
- * ({@code docs/format.md}), and {@link dev.reknit.runtime.store.LogRecovery} runs on opening.
+ * ({@code docs/reference/format.md}), and {@link dev.reknit.runtime.store.LogRecovery} runs on opening.
  *
  * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
  *

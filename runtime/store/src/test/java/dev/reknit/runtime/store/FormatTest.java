@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The stored bytes match {@code docs/format.md}. */
+/** The stored bytes match {@code docs/reference/format.md}. */
 class FormatTest {
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS.withSegmentBytes(512);
 
@@ -81,10 +81,10 @@ class FormatTest {
 
     private static Path document() {
         Path folder = Path.of("").toAbsolutePath();
-        while (folder != null && !Files.exists(folder.resolve("docs/format.md"))) {
+        while (folder != null && !Files.exists(folder.resolve("docs/reference/format.md"))) {
             folder = folder.getParent();
         }
-        return folder.resolve("docs/format.md");
+        return folder.resolve("docs/reference/format.md");
     }
 
     @Test

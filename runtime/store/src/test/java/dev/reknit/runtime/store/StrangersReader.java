@@ -15,7 +15,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** An independent reader that parses a store file from {@code docs/format.md} alone, and annotates its bytes. */
+/**
+ * An independent reader that parses a store file from {@code docs/reference/format.md} alone, and annotates its bytes.
+ */
 final class StrangersReader {
     record Record(long number, int type, String text) {}
 

@@ -106,7 +106,7 @@ enum Resilience4jModule {
         }
         return REMEDIES.getOrDefault(
                 lastOf(property),
-                "check the spelling, or remove the keys; docs/resilience4j.md lists those that are read");
+                "check the spelling, or remove the keys; docs/setup/resilience4j.md lists those that are read");
     }
 
     /** Returns whether a property without a counterpart asks for nothing that Reknit lacks. */

@@ -10,7 +10,7 @@ final class SettingFailureAnalyzer extends AbstractFailureAnalyzer<SettingExcept
     protected FailureAnalysis analyze(Throwable root, SettingException cause) {
         return new FailureAnalysis(
                 String.valueOf(cause.getMessage()).replace("; reknit.", ";\n\nreknit."),
-                "Correct the setting. docs/spring-boot.md has all keys, and an IDE completes them. The key com.acme.Foo/bar/Retry/maxRetries is reknit.methods[com.acme.Foo/bar].retry.max-retries there.",
+                "Correct the setting. docs/setup/spring-boot.md has all keys, and an IDE completes them. The key com.acme.Foo/bar/Retry/maxRetries is reknit.methods[com.acme.Foo/bar].retry.max-retries there.",
                 cause);
     }
 }

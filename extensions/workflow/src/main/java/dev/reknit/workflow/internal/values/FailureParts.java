@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The rules that {@link FailureWriter} and {@link FailureReader} share: the kinds of node in the tree of an exception,
- * and the fields and classes that it may contain. {@code docs/format.md} describes the tree.
+ * and the fields and classes that it may contain. {@code docs/reference/format.md} describes the tree.
  */
 public final class FailureParts {
     static final String EXCEPTION = "exception";

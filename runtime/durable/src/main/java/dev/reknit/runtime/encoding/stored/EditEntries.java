@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.stored;
 
 /**
  * The kinds of stored {@linkplain dev.reknit.runtime.encoding entry} that hold only the changes of an object instead of
- * all its data; {@code docs/format.md} has their layouts. They appear among the objects, with
+ * all its data; {@code docs/reference/format.md} has their layouts. They appear among the objects, with
  * {@link DescriptorTable#CHANGES} in place of a class number, and do not depend on the record that carries them.
  */
 public final class EditEntries {

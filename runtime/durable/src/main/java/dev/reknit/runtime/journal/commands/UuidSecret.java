@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The 256 bits from which the UUIDs and secure random bytes of one call are derived, by HMAC-SHA256 in counter mode.
  * They are independent of the seed of the call's other random numbers, and of other calls. Replay depends on the exact
- * derivation, which {@code docs/format.md} specifies. Not thread-safe.
+ * derivation, which {@code docs/reference/format.md} specifies. Not thread-safe.
  */
 public final class UuidSecret {
     private static final String ALGORITHM = "HmacSHA256";

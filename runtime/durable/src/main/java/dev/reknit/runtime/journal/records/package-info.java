@@ -1,5 +1,5 @@
 /**
- * The one decoder of the records of a journal. {@code docs/format.md} has their layout.
+ * The one decoder of the records of a journal. {@code docs/reference/format.md} has their layout.
  * Start reading at {@link dev.reknit.runtime.journal.records.JournalRecord}.
  */
 @NullMarked
