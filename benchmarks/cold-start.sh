@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Measures the cold start in about a minute, and replaces its table in docs/performance/README.md. Then prints the start of a
-# program with the agent and without, on one core. The argument "first" omits that; "all" instead runs each agent once,
-# in two more minutes, and replaces that table too.
+# Measures the cold start in about a minute, and replaces its table in docs/performance/calls.md. Then prints the start
+# of a program with the agent and without, on one core. The argument "first" omits that; "all" instead runs each agent
+# once, in two more minutes, and replaces that table too.
 # REKNIT_BENCH_AOT_JVM is the java command of JDK 25 or newer, for the row with the AOT cache; by default that of
 # temurin-25-jdk-amd64 beside the measured JDK.
 # Build first: mvn package -Pjars -pl benchmarks,agent -am
@@ -29,7 +29,7 @@ else
     echo "SKIPPED: the AOT cache; set REKNIT_BENCH_AOT_JVM to the java command of JDK 25"
 fi
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first"
-"${java[@]}" dev.reknit.benchmarks.report.Report "$out/first" ../docs/performance/README.md
+"${java[@]}" dev.reknit.benchmarks.report.Report "$out/first" ../docs/performance
 
 if [ "${1:-}" = first ]; then
     exit
@@ -47,5 +47,5 @@ fi
     "$out/agent/$version/startup.json" ../agent/target/reknit-agent.jar 5000 "${rounds[@]}"
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/agent"
 if [ "${1:-}" = all ]; then
-    "${java[@]}" dev.reknit.benchmarks.report.Report "$out/agent" ../docs/performance/README.md
+    "${java[@]}" dev.reknit.benchmarks.report.Report "$out/agent" ../docs/performance
 fi

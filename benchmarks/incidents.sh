@@ -5,7 +5,7 @@
 #   http=true                       real time and HTTP instead of virtual time; 45 seconds a cell at 200 calls a second
 #   plot=FILE                       draws the first selected incident
 #   seed=1                          the calls, the server and Reknit's jitter; the peers' jitter has no seed
-# With page=docs/performance/README.md as the only option, it rewrites the README's plot and the figures of that plot.
+# With page=docs/performance/incidents.md as the only option, it rewrites the README's plot and its figures.
 # Build first: mvn package -Pjars -pl benchmarks -am
 set -euo pipefail
 target=$(dirname "$0")/target

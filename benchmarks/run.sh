@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Runs the benchmarks and writes benchmarks/target/results/<version of Java>/*.json.
 #
-#   benchmarks/run.sh           all of them; the tables in docs/performance/README.md are replaced
+#   benchmarks/run.sh           all of them; the tables in docs/performance are replaced
 #   benchmarks/run.sh FILTER    those whose name matches a regular expression, such as FirstCall,
 #                               Startup or 'Breaker|Stack' or State or Store; the tables are printed
-#   benchmarks/run.sh --state   those of state, as FILTER State; table and plot in docs/ are replaced
-#   benchmarks/run.sh --store   those of what is kept in files, as FILTER Store; table and plots in docs/ are replaced
+#   benchmarks/run.sh --state   those of state, as FILTER State; table and plot there are replaced
+#   benchmarks/run.sh --store   those of what is kept in files, as FILTER Store; table and plots there are replaced
 #   benchmarks/run.sh --smoke   every one for a moment, and no time is looked at
 #
 # REKNIT_BENCH_JVM is the java command that is measured; by default the one on the PATH. Results of
@@ -23,7 +23,7 @@ if [ "${1:-}" = "--smoke" ]; then
 fi
 page=()
 if [ $# -eq 0 ] || [ "$1" = "--state" ] || [ "$1" = "--store" ]; then
-    page=(../docs/performance/README.md)
+    page=(../docs/performance)
 fi
 filter="${1:-.*}"
 filter="${filter/#--state/^State}"

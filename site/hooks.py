@@ -37,10 +37,10 @@ REDIRECT = """<!doctype html>
 
 # Search ranks guides first, and history and internals last. The first match applies.
 SEARCH_WEIGHTS = [
-    (re.compile(r"CHANGELOG|older-upgrades|format|undeclared|docs/README"), 0.3),
+    (re.compile(r"CHANGELOG|older-|format|undeclared|docs/README"), 0.3),
     (re.compile(r"CONTRIBUTING|architecture|docs/contribute/(?!extending)"), 0.3),
     (re.compile(r"events|performance|samples/|scenarios/|resilience4j|spring-retry|microprofile"), 0.6),
-    (re.compile(r"docs/(calls|state|setup|operate)/|docs/reference/(cli|properties|limits|weave-report|compatibility|glossary)"), 1.1),
+    (re.compile(r"docs/(calls|state|setup|operate)/|/(cli|properties|limits|weave-report|compatibility|glossary)"), 1.1),
 ]
 
 

@@ -37,7 +37,8 @@ public final class Report {
 
     /**
      * Writes the report. The arguments are the directory of results, with a folder for each Java version, and
-     * optionally a page. The page's tables that have results are replaced; without a page, they are printed.
+     * optionally the folder of the pages, or one page for all tables. The tables that have results are replaced there;
+     * without that argument, they are printed.
      */
     public static void main(String[] arguments) throws IOException {
         Path results = Path.of(arguments[0]);
@@ -97,22 +98,24 @@ public final class Report {
         return folder.getFileName().toString();
     }
 
-    private void write(Path page) throws IOException {
+    private void write(Path target) throws IOException {
         if (!calls.isEmpty()) {
-            replace(page, CALLS, made("") + calls.markdown());
+            replace(page(target, "calls.md"), CALLS, made("") + calls.markdown());
         }
         if (!cold.isEmpty()) {
-            replace(page, COLD, made("") + cold.markdown("ms"));
+            replace(page(target, "calls.md"), COLD, made("") + cold.markdown("ms"));
         }
         if (!startup.isEmpty()) {
-            replace(page, STARTUP, made("") + startup.markdown());
+            replace(page(target, "calls.md"), STARTUP, made("") + startup.markdown());
         }
         if (!state.isEmpty()) {
+            Path page = page(target, "state.md");
             boolean drawn = draw(page.resolveSibling(PLOT), WORDS, state.sizes());
             String picture = "![Time by the number of entries](" + PLOT + ")\n\n";
             replace(page, STATE, made(state.options()) + (drawn ? picture : "") + state.markdown());
         }
         if (!store.isEmpty()) {
+            Path page = page(target, "stores.md");
             StringBuilder pictures = new StringBuilder();
             for (StoreTable.Picture each : store.pictures()) {
                 draw(page.resolveSibling(each.file()), each.words(), each.lines());
@@ -120,6 +123,10 @@ public final class Report {
             }
             replace(page, STORE, made("") + pictures + store.markdown());
         }
+    }
+
+    private static Path page(Path target, String name) {
+        return Files.isDirectory(target) ? target.resolve(name) : target;
     }
 
     private void print(Path results) throws IOException {

@@ -1,5 +1,5 @@
 /**
- * Makes the tables of {@code docs/performance/README.md}. Start reading at {@link
+ * Makes the tables of {@code docs/performance}. Start reading at {@link
  * dev.reknit.benchmarks.report.Report}.
  */
 @NullMarked

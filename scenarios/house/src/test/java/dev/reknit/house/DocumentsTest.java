@@ -65,10 +65,9 @@ class DocumentsTest {
     @Test
     void classesInTheArchitecture_exist() {
         String page = pages.stream()
-                .filter(each -> each.path().equals("docs/architecture.md"))
-                .findFirst()
-                .orElseThrow()
-                .text();
+                .filter(each -> each.path().matches("docs/(architecture\\.md|contribute/internals/.*)"))
+                .map(Source::text)
+                .collect(Collectors.joining("\n"));
         List<String> files = House.sources(".java").stream().map(Source::path).toList();
         List<String> named =
                 CLASS.matcher(page).results().map(each -> each.group(1)).toList();

@@ -1,6 +1,7 @@
 /**
  * The entry points of workflows, the folder store, and the classes whose names are released or stored. The subpackages
- * are the layers of {@code docs/architecture.md}. Start reading at {@link dev.reknit.workflow.internal.Engines}.
+ * are the layers of {@code docs/contribute/internals/workflow-engine.md}. Start reading at
+ * {@link dev.reknit.workflow.internal.Engines}.
  */
 @NullMarked
 package dev.reknit.workflow.internal;

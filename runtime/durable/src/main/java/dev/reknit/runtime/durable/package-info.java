@@ -5,7 +5,7 @@
  *
  * <h2>Terms</h2>
  *
- * <p>The whole module uses these terms. {@code docs/architecture.md} has an example.
+ * <p>The whole module uses these terms. {@code docs/contribute/internals/rollback.md} has an example.
  *
  * <ul>
  *   <li>A <i>part</i> is an object that is reachable from a durable object, and is saved with it. A <i>tracked</i> part

@@ -86,7 +86,7 @@ class BlockedRunsTest {
     void eachRowOfTheTable_isFreedByItsCommand(String store) throws Exception {
         configure(store);
         start(Stuck.class.getName(), "prepare");
-        List<String> actions = Files.readAllLines(Path.of("../../docs/reference/workflows.md")).stream()
+        List<String> actions = Files.readAllLines(Path.of("../../docs/reference/workflow-operation.md")).stream()
                 .dropWhile(each -> !each.startsWith("| a run is blocked because"))
                 .skip(2)
                 .takeWhile(each -> !each.isEmpty())

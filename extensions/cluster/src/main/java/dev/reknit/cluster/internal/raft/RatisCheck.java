@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the assumptions of the workarounds for Ratis before a member starts, since an application's dependency
- * management may select any version of Ratis. {@code docs/architecture.md} lists the workarounds. Most of them would
- * fail silently, so the member does not start if an internal part of Ratis that they need is missing. For behavior that
- * cannot be probed, a warning is issued if the version is untested.
+ * management may select any version of Ratis. {@code docs/contribute/internals/cluster.md} lists the workarounds. Most
+ * of them would fail silently, so the member does not start if an internal part of Ratis that they need is missing. For
+ * behavior that cannot be probed, a warning is issued if the version is untested.
  */
 public final class RatisCheck {
     static final String TESTED_VERSION = "3.3.0";

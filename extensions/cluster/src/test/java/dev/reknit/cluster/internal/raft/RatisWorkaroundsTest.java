@@ -48,8 +48,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The workarounds for Ratis that {@code docs/architecture.md} lists. In the tests of truncation, member a is a real
- * follower, and the test sends it the messages of its leader. The future {@code disk} delays the truncation.
+ * The workarounds for Ratis that {@code docs/contribute/internals/cluster.md} lists. In the tests of truncation, member
+ * a is a real follower, and the test sends it the messages of its leader. The future {@code disk} delays the
+ * truncation.
  */
 @Tag("integration")
 @Timeout(300)
