@@ -107,6 +107,7 @@
                         <include>dev.reknit.runtime.ColdStartTest</include>
                         <include>dev.reknit.runtime.EditingAgentTest</include>
                         <include>dev.reknit.runtime.LateUseTest</include>
+                        <include>dev.reknit.runtime.ListenableFutureTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>

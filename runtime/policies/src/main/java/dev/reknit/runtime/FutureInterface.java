@@ -48,8 +48,19 @@ public final class FutureInterface implements DeferredResult<Object> {
 
     private final Class<?> type;
 
+    /** The interface's {@link #LISTENER}; null if it has none, so that its futures are polled. */
+    private final @Nullable Method addListener;
+
     FutureInterface(Class<?> type) {
         this.type = type;
+        this.addListener = Arrays.stream(type.getMethods())
+                .filter(each -> !Modifier.isStatic(each.getModifiers())
+                        && signature(each).equals(LISTENER))
+                .findFirst()
+                .orElse(null);
+        if (addListener != null) {
+            boolean unused = addListener.trySetAccessible(); // The interface need not be public.
+        }
     }
 
     /** Returns whether the proxy can implement a method, given as its name followed by its descriptor. */
@@ -92,8 +103,8 @@ public final class FutureInterface implements DeferredResult<Object> {
                 : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
     }
 
-    private static CompletionStage<?> stageOf(Object future) {
-        return (CompletionStage<?>) Objects.requireNonNull(FutureStage.of(future, Environment.current()));
+    private CompletionStage<?> stageOf(Object future) {
+        return (CompletionStage<?>) Objects.requireNonNull(FutureStage.of(future, Environment.current(), addListener));
     }
 
     /** The future that an attempt has returned, and the stage that follows it. */
