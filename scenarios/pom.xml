@@ -21,6 +21,7 @@
         <module>by-ajc</module>
         <module>by-aspectj-agent</module>
         <module>alerts</module>
+        <module>balanced-clients</module>
         <module>combined</module>
         <module>console</module>
         <module>costs</module>

@@ -102,7 +102,8 @@ public enum SpringCode implements Condition {
             WARN,
             "retry not sent, the filters of a WebClient have produced another request",
             "server part",
-            "register a ThreadLocalAccessor for what they read, or list the part in reknit.http.renewed-headers"),
+            "register a ThreadLocalAccessor for what they read, or add the filter in the builder's bean, before the"
+                    + " load balancer; list a part that is new in each attempt in reknit.http.renewed-headers"),
     SPRING_FEIGN_DEFAULT_BREAKER(
             "config",
             WARN,

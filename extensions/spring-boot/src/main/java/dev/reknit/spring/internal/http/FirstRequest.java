@@ -1,5 +1,6 @@
 package dev.reknit.spring.internal.http;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +70,28 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
 
     boolean isBalanced() {
         return request.attributes().containsKey(SERVICE);
+    }
+
+    /**
+     * Returns a key that is equal for requests to which the filters add the same headers and cookies, by name, on each
+     * side of the load balancer. The client itself cannot be the key, since it may be derived for each request.
+     *
+     * @param unfiltered the request as the caller has made it
+     */
+    Object kind(ClientRequest unfiltered) {
+        return List.of(addedNames(unfiltered, unbalanced(request)), addedNames(unbalanced(request), request));
+    }
+
+    private static Set<String> addedNames(ClientRequest before, ClientRequest after) {
+        Set<String> added = names(after);
+        added.removeAll(names(before));
+        return added;
+    }
+
+    private static Set<String> names(ClientRequest request) {
+        Set<String> names = new HashSet<>(request.cookies().keySet());
+        request.headers().forEach((name, values) -> names.add(name));
+        return names;
     }
 
     boolean hasSameHost(ClientRequest retry) {

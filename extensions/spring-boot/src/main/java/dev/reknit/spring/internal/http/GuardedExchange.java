@@ -42,6 +42,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     private static final String URI_TEMPLATE = WebClient.class.getName() + ".uriTemplate";
 
     private static final String DIFFERS = "the filters may not produce the same request on another thread";
+    private static final String PAUSED =
+            "retries are paused, since the last ones have used up turns of the load balancer without being sent";
     private static final String READ_ONCE =
             "the request body may not be readable twice; supply it as a Mono that is, such as Mono.just(bytes)";
 
@@ -116,6 +118,12 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         if (compares && (pass == null || pass.sent.get() != 1)) {
             return DIFFERS;
         }
+        FirstRequest original = first;
+        if (original != null
+                && original.isBalanced()
+                && call.unsentRetries.isPaused(call.server, original.kind(request))) {
+            return PAUSED;
+        }
         if (pass != null && failure != null) {
             pass.judged = failure; // That of a timeout is not the attempt's own.
         }
@@ -170,6 +178,9 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         private volatile @Nullable ClientResponse saved;
         private volatile boolean discarded;
 
+        /** Whether a load balancer has selected an instance for this pass. */
+        volatile boolean hasUsedTurn;
+
         private Pass(@Nullable Pass previous) {
             this.previous = previous;
             streamed = previous == null || previous.progress() != null ? previous : previous.streamed;
@@ -217,11 +228,26 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             String difference = before == null ? null : difference(original, retry, replacesBody);
             if (before != null && difference != null) {
                 environment.publish(SpringCode.SPRING_RETRY_DIFFERS.with(call.server, difference));
+                recordTurn(/* isSent= */ false);
                 withhold(before, DIFFERS);
                 return Mono.never(); // A filter could answer an error with yet another request.
             }
+            recordTurn(/* isSent= */ true);
             discardPrevious();
             return client.exchange(retry);
+        }
+
+        /** Records whether a retry has made use of the instance that a load balancer has selected, if any. */
+        private void recordTurn(boolean isSent) {
+            FirstRequest original = first;
+            if (original == null || !hasUsedTurn) {
+                return;
+            }
+            if (isSent) {
+                call.unsentRetries.sent(call.server, original.kind(request));
+            } else {
+                call.unsentRetries.notSent(call.server, original.kind(request));
+            }
         }
 
         private ClientRequest withComparedBody(ClientRequest filtered) {
@@ -266,6 +292,9 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             unclaimed.set(seen instanceof ClientResponse open ? open : null);
             Pass before = previous;
             Pass executed = uncertain;
+            if (!discarded && sent.get() == 0) {
+                recordTurn(/* isSent= */ false); // A filter has failed or answered by itself.
+            }
             if (discarded) {
                 discard();
             } else if (before != null && compares) {

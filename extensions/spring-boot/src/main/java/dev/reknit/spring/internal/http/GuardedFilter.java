@@ -92,7 +92,12 @@ public record GuardedFilter(long clientNanos, @Nullable ExchangeFilterFunction l
         if (after == LAST) {
             added = GuardedFilter::observe;
         } else if (isLoadBalancer(after)) {
-            added = (request, next) -> after.filter(FirstRequest.withService(request), next);
+            added = (request, next) -> after.filter(FirstRequest.withService(request), selected -> {
+                if (request.attributes().get(HttpCall.ATTEMPT) instanceof GuardedExchange.Pass pass) {
+                    pass.hasUsedTurn = true;
+                }
+                return next.exchange(selected);
+            });
         }
         return new GuardedFilter(clientNanos, later == null ? added : later.andThen(added));
     }

@@ -66,13 +66,15 @@ final class HttpCall {
     final ServerGuard guard;
     final String method;
     final String server;
+    final UnsentRetries unsentRetries;
     private final RetryThrottle throttle;
     private volatile Attempt latest = new Attempt();
     private volatile @Nullable Attempt uncertain;
     private volatile @Nullable String denial;
 
-    HttpCall(ServerGuard guard, String method, String server, RetryThrottle throttle) {
+    HttpCall(ServerGuard guard, String method, String server, RetryThrottle throttle, UnsentRetries unsentRetries) {
         this.throttle = throttle;
+        this.unsentRetries = unsentRetries;
         this.guard = guard;
         this.method = method;
         this.server = server;
@@ -348,9 +350,10 @@ final class HttpCall {
             failure = outcome instanceof Throwable problem ? problem : null;
             response = outcome instanceof Throwable ? NO_RESPONSE : outcome;
             if (failure == null
-                    && throttle.hasDebt(server)
+                    && (throttle.hasDebt(server) || unsentRetries.has(server))
                     && HttpFailures.ofStatus(HttpMessages.status(outcome), null).isAnswer()) {
                 throttle.answered(server);
+                unsentRetries.answered(server);
             }
         }
 

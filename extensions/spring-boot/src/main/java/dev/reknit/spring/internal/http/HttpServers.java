@@ -31,6 +31,7 @@ public final class HttpServers {
 
     private final Set<String> named = ConcurrentHashMap.newKeySet();
     private final RetryThrottle throttle = new RetryThrottle();
+    private final UnsentRetries unsentRetries = new UnsentRetries();
     private volatile Current current = new Current(List.of(), Set.of(), new ConcurrentHashMap<>());
 
     private record Current(List<Setting> settings, Set<String> configurations, Map<Variant, ServerGuard> guards) {}
@@ -79,7 +80,7 @@ public final class HttpServers {
         guard = guard != null
                 ? guard
                 : now.guards.computeIfAbsent(variant, absent -> ServerGuard.of(absent, now.settings));
-        return guard.isDisabled() ? null : new HttpCall(guard, method, server, servers.throttle);
+        return guard.isDisabled() ? null : new HttpCall(guard, method, server, servers.throttle, servers.unsentRetries);
     }
 
     @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost time on each request.
