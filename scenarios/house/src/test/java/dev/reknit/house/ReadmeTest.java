@@ -20,9 +20,9 @@ class ReadmeTest {
                 .map(each -> each.group(1))
                 .toList();
         assertThat(examples).hasSize(3);
-        assertThat(examples.get(1).replace("0.1.0-SNAPSHOT", "@project.version@"))
+        assertThat(examples.get(1)).isEqualTo(read(PROJECT + "src/main/java/Visits.java"));
+        assertThat(examples.get(2).replace("0.1.0-SNAPSHOT", "@project.version@"))
                 .isEqualTo(read(PROJECT + "pom.xml"));
-        assertThat(examples.get(2)).isEqualTo(read(PROJECT + "src/main/java/Visits.java"));
     }
 
     @Test
