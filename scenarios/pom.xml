@@ -10,7 +10,7 @@
     <artifactId>reknit-scenarios</artifactId>
     <packaging>pom</packaging>
     <name>Reknit: scenarios</name>
-    <description>The same classes and the same tests, through every way of weaving.</description>
+    <description>Tests from the outside: ways of weaving, builds and frameworks, faults and load, foreign and released code. See README.md.</description>
 
     <modules>
         <module>classes</module>
