@@ -4,6 +4,7 @@ import dev.reknit.runtime.client.HttpTypes;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ final class AttemptStages {
 
     /** Finds the work that continues after an attempt's value; null if no work ever continues. */
     private @Nullable Function<Object, @Nullable CompletableFuture<?>> restFinder;
+
+    /** See {@link DeferredResult#callersExecutor}. */
+    private @Nullable Executor callersExecutor;
 
     /** The stage that the caller holds; null until {@link #callerHolds}. */
     private @Nullable GuardedStage callersStage;
@@ -40,6 +44,16 @@ final class AttemptStages {
     void deferBy(UnaryOperator<@Nullable Object> start, Function<Object, @Nullable CompletableFuture<?>> rest) {
         starter = start;
         restFinder = rest;
+    }
+
+    /** Sets the executor that continues the call; null for none. Call it before the context is captured. */
+    void continueOn(@Nullable Executor executor) {
+        callersExecutor = executor;
+    }
+
+    @Nullable
+    Executor callersExecutor() {
+        return callersExecutor;
     }
 
     /** Records the stage that is returned to the caller. */

@@ -6,7 +6,9 @@ import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.AttemptStack;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.repeat.AttemptMark;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +28,10 @@ public final class CapturedContext {
     private final AdmittedAttempt[] admitted = AdmissionStack.capture();
     private final Captured context;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final @Nullable Executor executor;
 
-    private CapturedContext(Environment environment, Captured context) {
+    private CapturedContext(Environment environment, Captured context, @Nullable Executor executor) {
+        this.executor = executor;
         this.environment = environment;
         this.context = context;
     }
@@ -38,7 +42,17 @@ public final class CapturedContext {
      * @param owner the guarded class
      */
     public static CapturedContext of(Environment environment, Class<?> owner) {
-        return new CapturedContext(environment, Contexts.capture(owner));
+        return of(environment, owner, /* executor= */ null);
+    }
+
+    static CapturedContext of(Environment environment, Class<?> owner, @Nullable Executor executor) {
+        return new CapturedContext(environment, Contexts.capture(owner), executor);
+    }
+
+    /** Returns the {@linkplain DeferredResult#callersExecutor executor of the caller}; null if it has none. */
+    @Internal
+    public @Nullable Executor executor() {
+        return executor;
     }
 
     /** Returns the captured environment. */

@@ -69,6 +69,7 @@ record DeferredCall(
             Function<Object, @Nullable CompletableFuture<?>> rest) {
         Run run = new Run(way, self, arguments, /* tickets= */ null, body, /* timedFor= */ 1);
         run.stages().deferBy(result -> kind.type().isInstance(result) ? work.apply(result) : result, rest);
+        run.stages().continueOn(kind.callersExecutor());
         return new StageDriver(run).failed(Detour.TAKEN);
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,25 @@ public interface DeferredResult<T> {
      */
     default boolean givesOneValue() {
         return true;
+    }
+
+    /**
+     * Returns the adapter for another declared type, or null. It is asked if no provider has that {@link #type}. One
+     * provider can thus serve several optional libraries without loading the classes of an absent one.
+     */
+    default @Nullable DeferredResult<?> adapterFor(Class<?> declared) {
+        return null;
+    }
+
+    /**
+     * Returns the executor that runs the further attempts, the fallback and the completion of a call, such as the
+     * current event loop. It is asked on the thread that invokes {@link Call#make}, which also runs the first attempt.
+     * The executor must run every task, and may do so on the submitting thread.
+     *
+     * @return null to continue on the thread that ends an attempt or a delay
+     */
+    default @Nullable Executor callersExecutor() {
+        return null;
     }
 
     /**

@@ -28,15 +28,32 @@ final class DeferredResults {
         if (GuardedMethod.isStandardFuture(type)) {
             return null;
         }
-        boolean mayHaveAdapter = !isPlain(type.getName()) && type.getTypeParameters().length > 0;
-        ClassLoader loader = method.getDeclaringClass().getClassLoader();
-        for (DeferredResult<?> each : mayHaveAdapter ? known(loader) : List.<DeferredResult<?>>of()) {
-            if (each.type() == type) {
-                return each;
-            }
+        DeferredResult<?> registered = mayHaveAdapter(type)
+                ? registered(type, method.getDeclaringClass().getClassLoader())
+                : null;
+        if (registered != null) {
+            return registered;
         }
         boolean isFuture = Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
         return isFuture && FutureInterface.canImplement(type) ? new FutureInterface(type) : null;
+    }
+
+    /** Spares ordinary results the search for services. */
+    private static boolean mayHaveAdapter(Class<?> type) {
+        return !isPlain(type.getName())
+                && (type.getTypeParameters().length > 0
+                        || !Parts.adapterArtifacts(type.getName()).isEmpty());
+    }
+
+    private static @Nullable DeferredResult<?> registered(Class<?> type, @Nullable ClassLoader loader) {
+        DeferredResult<?> offered = null;
+        for (DeferredResult<?> each : known(loader)) {
+            if (each.type() == type) {
+                return each;
+            }
+            offered = offered != null ? offered : each.adapterFor(type);
+        }
+        return offered;
     }
 
     /** Recognizes a Kotlin suspend function without loading any class for it. */

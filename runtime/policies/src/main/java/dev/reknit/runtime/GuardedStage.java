@@ -4,6 +4,7 @@ import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -232,8 +233,18 @@ public final class GuardedStage extends DependentStage<Object> {
         endAttempt.accept(attempt);
     }
 
-    /** Runs the next step in the call's context, or {@code onAbandoned} if this stage is done. */
+    /** Continues the call on the caller's executor, or else on this thread. */
     private void resume(Runnable next) {
+        Executor executor = context.executor();
+        if (executor == null) {
+            resumeHere(next);
+        } else {
+            executor.execute(() -> resumeHere(next));
+        }
+    }
+
+    /** Runs the next step in the call's context, or {@code onAbandoned} if this stage is done. */
+    private void resumeHere(Runnable next) {
         Runnable step = isDone() ? onAbandoned : next;
         try {
             context.run(() -> {

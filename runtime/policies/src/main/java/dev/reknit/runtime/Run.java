@@ -617,7 +617,8 @@ public final class Run {
 
     /** Captures the thread's context, so that other threads can continue the call. Call it on the caller's thread. */
     public CapturedContext carried() {
-        return CapturedContext.of(environment(), method().site().owner());
+        return CapturedContext.of(
+                environment(), method().site().owner(), stages == null ? null : stages.callersExecutor());
     }
 
     /**

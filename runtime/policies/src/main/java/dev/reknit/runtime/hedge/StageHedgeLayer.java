@@ -8,6 +8,7 @@ import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Hedges each attempt of one asynchronous call. */
@@ -50,6 +51,11 @@ final class StageHedgeLayer implements Layer {
             Run run,
             CapturedContext carried,
             @Nullable UnfinishedWork work) implements StageRace.Attempts {
+        @Override
+        public @Nullable Executor executor() {
+            return carried.executor();
+        }
+
         @Override
         public CompletionStage<?> startRival() throws Throwable {
             Object result = carried.run(run::again);

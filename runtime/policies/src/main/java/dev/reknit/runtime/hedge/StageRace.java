@@ -8,6 +8,7 @@ import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,11 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     /** Starts and stops the attempts of a race. */
     interface Attempts {
+        /** Returns the executor that starts the second attempt; null for the timer's thread. */
+        default @Nullable Executor executor() {
+            return null;
+        }
+
         /** Starts the second attempt; returns null if there is no thread for it. */
         @Nullable
         CompletionStage<?> startRival() throws Throwable;
@@ -67,7 +73,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     /** Schedules the rival, begins to observe the first attempt, and returns this race. */
     StageRace begun() {
-        Cancellable scheduled = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
+        Cancellable scheduled = run.environment().scheduler().schedule(policy.delayNanos(), this::delayEnded);
         synchronized (this) {
             timer = scheduled;
         }
@@ -76,6 +82,15 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             scheduled.cancel();
         }
         return this;
+    }
+
+    private void delayEnded() {
+        Executor executor = attempts.executor();
+        if (executor == null) {
+            startRival();
+        } else {
+            executor.execute(this::startRival);
+        }
     }
 
     private void startRival() {

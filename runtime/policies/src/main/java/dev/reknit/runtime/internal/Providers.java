@@ -46,7 +46,11 @@ public final class Providers<S> implements Iterator<Provider<S>> {
                         "dev.reknit.spring.RequestContextCarrier");
             case "CopyAudit", "JournalPruner" -> List.of("dev.reknit.runtime.durable.DurableCopyAudit");
             case "Coroutines" -> List.of("dev.reknit.kotlin.KotlinCoroutines");
-            case "DeferredResult" -> List.of("dev.reknit.reactor.MonoResult", "dev.reknit.reactor.FluxResult");
+            case "DeferredResult" ->
+                List.of(
+                        "dev.reknit.reactor.MonoResult",
+                        "dev.reknit.reactor.FluxResult",
+                        "dev.reknit.async.internal.AsyncResults");
             case "FolderLocator" -> List.of("dev.reknit.jdbc.JdbcFolderLocator");
             case "LeaseStoreProvider" ->
                 List.of(

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -171,9 +172,14 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             return;
         }
         startingThreads.add(current);
+        Executor executor = carried.executor();
         try {
             for (Attempt next = scheduledAttempts.poll(); next != null; next = scheduledAttempts.poll()) {
-                next.begin();
+                if (executor == null) {
+                    next.begin();
+                } else {
+                    executor.execute(next::begin);
+                }
             }
         } finally {
             startingThreads.remove(current);
