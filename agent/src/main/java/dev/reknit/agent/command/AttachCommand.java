@@ -5,6 +5,7 @@ import com.sun.tools.attach.AgentLoadException;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import dev.reknit.agent.Startup;
+import dev.reknit.runtime.internal.AttachTarget;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -68,7 +69,9 @@ final class AttachCommand implements Callable<Integer> {
                         .getLocation()
                         .toURI())
                 .toAbsolutePath();
-        VirtualMachine jvm = VirtualMachine.attach(Long.toString(pid));
+        String id = Long.toString(pid);
+        AttachTarget.requireJvm(pid, () -> VirtualMachine.list().stream().anyMatch(each -> id.equals(each.id())));
+        VirtualMachine jvm = VirtualMachine.attach(id);
         try {
             jvm.loadAgent(self.toString(), options);
             String outcome = jvm.getSystemProperties().getProperty(Startup.ATTACHED);

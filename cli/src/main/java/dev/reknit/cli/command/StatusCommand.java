@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code reknit status PID}. */
 @Command(
@@ -48,11 +50,23 @@ public final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "PID", description = "The process id.")
+    @Parameters(paramLabel = "PID", converter = ProcessId.class, description = "The process id.")
     private long pid;
 
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
+
+    static final class ProcessId implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String value) {
+            try {
+                return Long.valueOf(value);
+            } catch (NumberFormatException other) {
+                throw new TypeConversionException("'" + value + "' is not a process id. Name a running application,"
+                        + " as jcmd lists it, or read a store with: reknit list FOLDER");
+            }
+        }
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -119,7 +133,7 @@ public final class StatusCommand implements Callable<Integer> {
         out.println("Store " + name + " in " + store.getWhere() + (store.isEnded() ? " HAS FAILED" : "")
                 + ": durable up to position " + store.getSafePosition() + ", longest pause "
                 + store.getLongestPauseNanos() / 1_000 + " µs");
-        Table table = new Table("OBJECT", "STATE", ">UNSAVED", ">CHECKPOINTS", ">FAILED", "LAST");
+        Table table = new Table("OBJECT", "STATE", ">SINCE CHECKPOINT", ">CHECKPOINTS", ">FAILED", "LAST");
         for (String each : store.getObjects()) {
             Map<String, String> status = store.status(each);
             table.add(

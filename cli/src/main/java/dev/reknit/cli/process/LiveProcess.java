@@ -4,6 +4,7 @@ import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.runtime.durable.StoreMXBean;
+import dev.reknit.runtime.internal.AttachTarget;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.workflow.internal.WorkflowsMXBean;
@@ -41,11 +42,16 @@ public final class LiveProcess implements AutoCloseable {
         this.connector = connector;
     }
 
-    /** Connects to a process of the same user on this machine. Its data is therefore trusted. */
+    /**
+     * Connects to a JVM of the same user on this machine. Its data is therefore trusted. A process that is not a JVM is
+     * rejected, and gets no signal.
+     */
     @SuppressWarnings("BanJNDI")
     public static LiveProcess of(long pid) throws IOException {
         try {
-            VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
+            String id = Long.toString(pid);
+            AttachTarget.requireJvm(pid, () -> VirtualMachine.list().stream().anyMatch(each -> id.equals(each.id())));
+            VirtualMachine machine = VirtualMachine.attach(id);
             try {
                 String address = machine.startLocalManagementAgent();
                 return new LiveProcess(pid, JMXConnectorFactory.connect(new JMXServiceURL(address)));

@@ -1,0 +1,44 @@
+package dev.reknit.runtime.internal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Verifies a process before a command attaches to it. Except on Windows, attaching sends {@code SIGQUIT}, which ends
+ * most processes that are not JVMs.
+ */
+public final class AttachTarget {
+    private AttachTarget() {}
+
+    /**
+     * Returns normally if the process has loaded a JVM. Where the system does not show a process's libraries, the JDK
+     * must list the process, or its executable must be {@code java}.
+     *
+     * @param isListed whether {@code VirtualMachine.list} has the process; it omits JVMs without performance data
+     * @throws IOException if there is no such process, or it is not known to be a JVM
+     */
+    public static void requireJvm(long pid, BooleanSupplier isListed) throws IOException {
+        if (!OperatingSystem.IS_WINDOWS) {
+            requireJvm(pid, Path.of("/proc", Long.toString(pid), "maps"), isListed);
+        }
+    }
+
+    static void requireJvm(long pid, Path maps, BooleanSupplier isListed) throws IOException {
+        ProcessHandle process = ProcessHandle.of(pid).orElseThrow(() -> new IOException("No such process"));
+        boolean isJvm;
+        // File names need not be valid UTF-8.
+        try (Stream<String> mappings = Files.lines(maps, StandardCharsets.ISO_8859_1)) {
+            isJvm = mappings.anyMatch(each -> each.contains("/libjvm.so"));
+        } catch (IOException | UncheckedIOException hidden) {
+            isJvm = ("/" + process.info().command().orElse("")).endsWith("/java") || isListed.getAsBoolean();
+        }
+        if (!isJvm) {
+            throw new IOException("the process is not a JVM, or is not visible as one to this user");
+        }
+    }
+}
