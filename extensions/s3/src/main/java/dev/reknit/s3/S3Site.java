@@ -6,8 +6,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -141,7 +144,11 @@ final class S3Site implements Site {
     public boolean create(String name, byte[] bytes) throws IOException {
         try {
             client.putObject(
-                    put -> put.bucket(bucket).key(prefix + name).ifNoneMatch("*"), RequestBody.fromBytes(bytes));
+                    put -> put.bucket(bucket)
+                            .key(prefix + name)
+                            .contentMD5(md5(bytes))
+                            .ifNoneMatch("*"),
+                    RequestBody.fromBytes(bytes));
             return true;
         } catch (SdkException e) {
             if (status(e) == PRECONDITION_FAILED) {
@@ -154,9 +161,23 @@ final class S3Site implements Site {
     @Override
     public void replace(String name, byte[] bytes) throws IOException {
         try {
-            client.putObject(put -> put.bucket(bucket).key(prefix + name), RequestBody.fromBytes(bytes));
+            client.putObject(
+                    put -> put.bucket(bucket).key(prefix + name).contentMD5(md5(bytes)), RequestBody.fromBytes(bytes));
         } catch (SdkException e) {
             throw failed(e);
+        }
+    }
+
+    /**
+     * Returns the value of {@code Content-MD5}, or null if the JVM has no MD5, as in some FIPS configurations. A bucket
+     * with Object Lock demands a checksum, and some compatible servers reject the {@code x-amz-checksum-} headers.
+     */
+    private static @Nullable String md5(byte[] bytes) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(bytes));
+        } catch (NoSuchAlgorithmException disabled) {
+            return null;
         }
     }
 

@@ -59,7 +59,11 @@ final class SftpSite implements Site {
             if (!exists(path)) {
                 run(sftp -> {
                     sftp.mkdir(path);
-                    sftp.setStat(path, new SftpClient.Attributes().perms(OWNER_ONLY));
+                    try {
+                        sftp.setStat(path, new SftpClient.Attributes().perms(OWNER_ONLY));
+                    } catch (SftpException refused) {
+                        // A server that forbids SETSTAT, or has no file modes, decides about access itself.
+                    }
                     return true;
                 });
             }
