@@ -9,6 +9,7 @@ import dev.reknit.runtime.event.OccurrenceListener;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.logs.LogRecordBuilder;
 import io.opentelemetry.api.logs.Logger;
+import io.opentelemetry.api.logs.LoggerProvider;
 import io.opentelemetry.api.logs.Severity;
 import io.opentelemetry.context.Context;
 import java.lang.reflect.Method;
@@ -35,9 +36,20 @@ final class EventLog implements OccurrenceListener {
     };
 
     private final Logger logger;
+    private final boolean hasExceptions =
+            ApiVersion.supports(() -> discardedRecord().setException(new Throwable()));
 
     EventLog(OpenTelemetry telemetry) {
         logger = telemetry.getLogsBridge().loggerBuilder(SCOPE).build();
+    }
+
+    /** Returns whether the API has named log records. */
+    static boolean isSupported() {
+        return ApiVersion.supports(() -> discardedRecord().setEventName(SCOPE));
+    }
+
+    private static LogRecordBuilder discardedRecord() {
+        return LoggerProvider.noop().get(SCOPE).logRecordBuilder();
     }
 
     @Override
@@ -62,7 +74,9 @@ final class EventLog implements OccurrenceListener {
                 record.setAttribute("reknit." + name, String.valueOf(value));
             }
         });
-        FAILURE.get(event.getClass()).map(each -> failure(each, event)).ifPresent(record::setException);
+        if (hasExceptions) {
+            FAILURE.get(event.getClass()).map(each -> failure(each, event)).ifPresent(record::setException);
+        }
         record.emit();
     }
 

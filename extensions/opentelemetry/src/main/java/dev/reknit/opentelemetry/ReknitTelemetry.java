@@ -14,6 +14,9 @@ import java.util.List;
  * ReknitTelemetry.with(openTelemetry).start();
  * }</pre>
  *
+ * <p>This needs OpenTelemetry 1.60 or newer. With an older API, one warning is printed, and events lack their
+ * exceptions or are not exported.
+ *
  * <p>A call whose first attempt succeeds has no spans. It is still slower, because its attempt is published.
  */
 public final class ReknitTelemetry implements AutoCloseable {
@@ -76,7 +79,7 @@ public final class ReknitTelemetry implements AutoCloseable {
             if (spans != Tracing.Spans.NONE) {
                 endings.add(environment.trace(new TelemetryTracing(telemetry.getTracer(EventLog.SCOPE)), spans)::close);
             }
-            if (events) {
+            if (events && EventLog.isSupported()) {
                 Listener log = new EventLog(telemetry);
                 environment.add(log);
                 endings.add(() -> environment.remove(log));

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class TelemetryObserver implements Observer {
     @Override
     public void observe(Environment environment) {
-        if (GlobalOpenTelemetry.isSet() && !"false".equalsIgnoreCase(System.getProperty("reknit/telemetry"))) {
+        if (!"false".equalsIgnoreCase(System.getProperty("reknit/telemetry"))
+                && ApiVersion.supports(() -> GlobalOpenTelemetry.isSet())
+                && GlobalOpenTelemetry.isSet()) {
             Automatic.of(environment).start(environment);
         }
     }
