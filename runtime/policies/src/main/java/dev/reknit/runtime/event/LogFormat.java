@@ -1,6 +1,7 @@
 package dev.reknit.runtime.event;
 
 import dev.reknit.runtime.internal.Redaction;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -59,8 +60,16 @@ final class LogFormat {
         return failure == null || failure.getCause() == null ? text : text + Redaction.rootCause(failure);
     }
 
+    /** Replaces line breaks with spaces. Escapes other control characters except tabs, since terminals obey them. */
     static String oneLine(@Nullable Object value) {
-        return String.valueOf(value).replace('\n', ' ').replace('\r', ' ');
+        String text = String.valueOf(value).replace('\n', ' ').replace('\r', ' ');
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (Character.isISOControl(each) && each != '\t') {
+                text = text.replace(String.valueOf(each), "\\u" + HexFormat.of().toHexDigits(each));
+            }
+        }
+        return text;
     }
 
     private static String quote(String text) {
