@@ -97,7 +97,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: replicas of {{ $labels.store }} have stopped on {{ $labels.instance }}"
       - alert: ReknitShippingLags
-        expr: ft_store_ship_lag_seconds > 60
+        # Micrometer exports seconds, and OpenTelemetry nanoseconds. Each dot of the pattern matches any separator.
+        expr: ft_store_ship_lag_seconds > 60 or {__name__=~"ft.store.ship.lag.nanoseconds"} / 1e9 > 60
         for: 5m
         labels: { severity: warning }
         annotations:
