@@ -103,7 +103,8 @@
         <assertj.version>3.27.7</assertj.version>
         <awaitility.version>4.3.0</awaitility.version>
         <errorprone.version>2.42.0</errorprone.version>
-        <jqwik.version>1.10.1</jqwik.version>
+        <!-- jqwik 1.10 can print unrelated text into the output of tests. -->
+        <jqwik.version>1.9.3</jqwik.version>
         <junit.version>6.1.3</junit.version>
         <lincheck.version>3.7</lincheck.version>
         <logback.version>1.6.6</logback.version>
