@@ -4,6 +4,7 @@ import dev.reknit.runtime.client.HttpTypes;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -86,11 +87,27 @@ final class AttemptStages {
             return result;
         }
         // The policies cancel only the copy. The original may still yield a value to close, and keeps the permit.
-        var unused = future.thenAccept(run::track);
-        if (work != null) {
-            work.add(future);
-        }
-        return future.toCompletableFuture().copy();
+        CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
+        UnfinishedWork tracker = work != null && work.addUnobserved(future) ? work : null;
+        // One callback serves all three purposes, since each costs two objects and several atomic updates.
+        var unused = future.handle((value, failure) -> {
+            if (failure == null) {
+                copy.complete(value);
+            } else {
+                // The wrapper distinguishes a cancellation of the original from one by the policies.
+                copy.completeExceptionally(
+                        failure instanceof CompletionException ? failure : new CompletionException(failure));
+            }
+            try {
+                if (tracker != null) {
+                    tracker.completed(future);
+                }
+            } finally {
+                run.track(value);
+            }
+            return null;
+        });
+        return copy;
     }
 
     /**

@@ -87,6 +87,9 @@ public final class Deadline {
 
     /** Returns the earlier of this deadline and the given deadline. */
     Deadline or(Deadline other) {
+        if (environment == null || other.environment == null) {
+            return other.environment == null ? this : other;
+        }
         return other.leftNanos() < leftNanos() ? other : this;
     }
 
@@ -106,18 +109,14 @@ public final class Deadline {
      * same thread.
      */
     public Environment.Binding bind() {
-        Deadline before = BOUND.get();
+        Deadline before = environment == null ? null : BOUND.get();
         if (environment == null || (before != null && before.leftNanos() <= leftNanos())) {
             return () -> {};
         }
         BOUND.set(this);
         BINDINGS.incrementAndGet();
         return () -> {
-            if (before == null) {
-                BOUND.remove();
-            } else {
-                BOUND.set(before);
-            }
+            BOUND.set(before); // After a removal, the next binding would have to allocate an entry.
             BINDINGS.decrementAndGet();
         };
     }

@@ -176,8 +176,12 @@ final class LayerChain {
 
     /** Passes the outcome of an attempt to the layers, from the innermost outward. */
     Step ended() {
-        current = abandonedBy == NO_LAYER ? layers.length - 1 : abandonedBy;
-        abandonedBy = NO_LAYER;
+        if (abandonedBy == NO_LAYER) {
+            current = layers.length - 1;
+        } else {
+            current = abandonedBy;
+            abandonedBy = NO_LAYER;
+        }
         outcomeIsRejection = false;
         return settle();
     }

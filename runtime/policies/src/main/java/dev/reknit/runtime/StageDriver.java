@@ -42,7 +42,8 @@ final class StageDriver {
     /** Continues after a first attempt that threw or was not made. */
     CompletableFuture<Object> failed(Throwable failure) {
         drive(layers.firstFailed(failure));
-        if (Interrupts.isReportedBy(failure)) {
+        // All threads share a detour, and would contend for its lock to read its cause.
+        if (!(failure instanceof Detour) && Interrupts.isReportedBy(failure)) {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();
         }

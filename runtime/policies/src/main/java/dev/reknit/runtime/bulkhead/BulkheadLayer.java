@@ -282,6 +282,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         if (release instanceof OwnPermitRelease own) {
             own.beginLingering();
         }
+        if (work.endIfIdle()) {
+            release.run();
+            return;
+        }
         long grace = policy.graceNanos();
         boolean needsTimer = grace != 0 && grace != Long.MAX_VALUE;
         work.whenEnded(
@@ -377,12 +381,15 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         public void run() {
             permits.release(ticket, failed);
             permits.linger(-1);
-            meters.ended(clock.nanoTime() - sinceNanos, timedFor);
+            if (timedFor > 0) {
+                meters.ended(clock.nanoTime() - sinceNanos, timedFor);
+            }
             afterRelease.run();
         }
     }
 
+    /** Returns the time for the meters; 0 if the call is not timed, since they then ignore its durations. */
     private long now() {
-        return run.environment().clock().nanoTime();
+        return run.timedFor() == 0 ? 0 : run.environment().clock().nanoTime();
     }
 }

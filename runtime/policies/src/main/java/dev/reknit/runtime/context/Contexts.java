@@ -16,7 +16,6 @@ import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,62 +61,61 @@ public final class Contexts {
     }
 
     static Captured capture(List<ContextCarrier> carriers) {
-        List<Captured> all = new ArrayList<>(carriers.size());
-        for (ContextCarrier each : carriers) {
-            Captured captured = attempt(each, each::capture);
-            if (captured != null && captured != Captured.NOTHING) {
-                all.add(captured);
+        Captured all = Captured.NOTHING;
+        for (int i = 0; i < carriers.size(); i++) {
+            try {
+                Captured captured = carriers.get(i).capture();
+                if (captured != null && captured != Captured.NOTHING) {
+                    all = new Combined(all, captured);
+                }
+            } catch (Throwable broken) {
+                report(carriers.get(i), broken);
             }
         }
-        return all.isEmpty() ? Captured.NOTHING : new Combined(all);
+        return all;
     }
 
-    private record Combined(List<Captured> all) implements Captured {
+    /** Adds the context of one carrier to that of the earlier ones, and keeps its failures from the application. */
+    private record Combined(Captured earlier, Captured last) implements Captured {
         @Override
         public Restored restore() {
-            return Contexts.restore(all);
+            Restored outer = earlier.restore();
+            Restored inner;
+            try {
+                inner = last.restore();
+            } catch (Throwable broken) {
+                report(last, broken);
+                return outer;
+            }
+            return inner == null ? outer : () -> close(inner, outer);
+        }
+
+        private static void close(Restored inner, Restored outer) {
+            try {
+                inner.close();
+            } catch (Throwable broken) {
+                report(inner, broken);
+            }
+            outer.close();
         }
 
         @Override
         public Runnable wrap(Runnable task) {
-            Runnable wrapped = task;
-            for (Captured each : all) {
-                Runnable inner = wrapped;
-                wrapped = Objects.requireNonNullElse(attempt(each, () -> each.wrap(inner)), inner);
+            Runnable inner = earlier.wrap(task);
+            try {
+                return Objects.requireNonNullElse(last.wrap(inner), inner);
+            } catch (Throwable broken) {
+                report(last, broken);
+                return inner;
             }
-            return wrapped;
         }
     }
 
-    private static Restored restore(List<Captured> all) {
-        List<Restored> undo = new ArrayList<>(all.size());
-        for (Captured each : all) {
-            Restored restored = attempt(each, each::restore);
-            if (restored != null) {
-                undo.add(restored);
-            }
-        }
-        return () -> {
-            for (int i = undo.size() - 1; i >= 0; i--) {
-                Restored each = undo.get(i);
-                var unused = attempt(each, () -> {
-                    each.close();
-                    return each;
-                });
-            }
-        };
-    }
-
-    /** Runs a carrier's step. Returns null if it throws, which must not affect the application. */
-    private static <T> @Nullable T attempt(Object part, Supplier<T> step) {
-        try {
-            return step.get();
-        } catch (Throwable broken) {
-            String type = part.getClass().getName();
-            if (REPORTED.add(type)) {
-                ErrorStream.print(RuntimeCode.CONTEXT_CARRIER_FAILED.with(type, broken));
-            }
-            return null;
+    /** Reports the failure of a carrier, or of an object that it has returned, once for each class. */
+    private static void report(Object part, Throwable broken) {
+        String type = part.getClass().getName();
+        if (REPORTED.add(type)) {
+            ErrorStream.print(RuntimeCode.CONTEXT_CARRIER_FAILED.with(type, broken));
         }
     }
 

@@ -19,6 +19,10 @@ final class ReflectiveMdcCarrier implements ContextCarrier {
     private final MethodHandle set;
     private final MethodHandle clear;
 
+    // Most threads have no map, and need no objects of their own.
+    private final Restored toEmpty = () -> put(null);
+    private final Captured empty = () -> swap(null);
+
     private ReflectiveMdcCarrier(Class<?> mdc) throws ReflectiveOperationException {
         Lookup lookup = MethodHandles.publicLookup();
         copy = lookup.findStatic(mdc, "getCopyOfContextMap", MethodType.methodType(Map.class));
@@ -41,11 +45,13 @@ final class ReflectiveMdcCarrier implements ContextCarrier {
     @Override
     public Captured capture() {
         Map<String, String> captured = current();
-        return () -> {
-            Map<String, String> before = current();
-            put(captured);
-            return () -> put(before);
-        };
+        return captured == null ? empty : () -> swap(captured);
+    }
+
+    private Restored swap(@Nullable Map<String, String> captured) {
+        Map<String, String> before = current();
+        put(captured);
+        return before == null ? toEmpty : () -> put(before);
     }
 
     @SuppressWarnings("unchecked")

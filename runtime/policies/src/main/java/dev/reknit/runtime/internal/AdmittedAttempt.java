@@ -54,7 +54,7 @@ public final class AdmittedAttempt {
     public AdmittedAttempt(long id, long ticket, long tally) {
         this.id = id;
         this.ticket = ticket;
-        this.tally = new AtomicLong(tally);
+        this.tally = tally == 0 ? new AtomicLong() : new AtomicLong(tally); // Avoids a volatile write.
     }
 
     /** Returns the breaker's ticket. */

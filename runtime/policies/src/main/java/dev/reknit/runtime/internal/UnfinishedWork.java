@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * or when the grace period is over. The work itself is never stopped. Thread-safe.
  */
 public final class UnfinishedWork {
-    /** The stages that have not completed; null before the first. */
+    /** A stage that has not completed, or null. Usually there is no other, so no list is needed. */
+    @GuardedBy("this")
+    private @Nullable CompletionStage<?> single;
+
+    /** The further stages that have not completed; null until there is one. */
     @GuardedBy("this")
     private @Nullable List<CompletionStage<?>> running;
 
@@ -32,14 +36,23 @@ public final class UnfinishedWork {
 
     /** Adds work that ends when a stage completes. Has no effect once the tracking has ended. */
     public void add(CompletionStage<?> stage) {
-        synchronized (this) {
-            if (ended) {
-                return;
-            }
+        if (addUnobserved(stage)) {
+            stage.whenComplete((value, failure) -> completed(stage));
+        }
+    }
+
+    /** Like {@link #add}, but if this method returns true, the caller must report the {@link #completed} stage. */
+    public synchronized boolean addUnobserved(CompletionStage<?> stage) {
+        if (ended) {
+            return false;
+        }
+        if (single == null) {
+            single = stage;
+        } else {
             running = running == null ? new ArrayList<>(2) : running;
             running.add(stage);
         }
-        stage.whenComplete((value, failure) -> completed(stage));
+        return true;
     }
 
     /** Returns whether the tracking has ended. */
@@ -51,10 +64,13 @@ public final class UnfinishedWork {
     public synchronized boolean endIfIdle() {
         // A future runs its listeners in any order, so this method may be called for a completed stage before this
         // class's own listener has run.
+        if (single != null && isDone(single)) {
+            single = null;
+        }
         if (running != null) {
             running.removeIf(UnfinishedWork::isDone);
         }
-        if (running == null || running.isEmpty()) {
+        if (single == null && (running == null || running.isEmpty())) {
             ended = true;
         }
         return ended;
@@ -76,13 +92,26 @@ public final class UnfinishedWork {
         end();
     }
 
-    private void completed(CompletionStage<?> stage) {
+    /** Records that a stage of this work has completed. */
+    public void completed(CompletionStage<?> stage) {
+        if (ended) {
+            return;
+        }
         synchronized (this) {
-            if (running == null || !running.remove(stage) || atEnd == null || !endIfIdle()) {
+            if (!remove(stage) || atEnd == null || !endIfIdle()) {
                 return;
             }
         }
         end();
+    }
+
+    @GuardedBy("this")
+    private boolean remove(CompletionStage<?> stage) {
+        if (stage.equals(single)) {
+            single = null;
+            return true;
+        }
+        return running != null && running.remove(stage);
     }
 
     /** Ends the tracking at once. The action runs without the lock, since it may run application code. */
@@ -95,6 +124,7 @@ public final class UnfinishedWork {
             pending = cancelTimer;
             atEnd = null;
             cancelTimer = null;
+            single = null;
             running = null;
         }
         if (pending != null) {
