@@ -4,6 +4,8 @@ import dev.reknit.AllInstancesFailedException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.internal.LateRejections;
+import dev.reknit.runtime.internal.Reconnections;
+import dev.reknit.runtime.internal.SqlCondition;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -25,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class Causes {
     /** Limits the length of a cause chain, since causes may form a cycle. */
     static final int MAX_DEPTH = 20;
-
-    /** The SQL states that report a lost connection or an unknown outcome. */
-    private static final Set<String> SQL_STATES_IN_DOUBT = Set.of("08003", "08006", "08007", "08S02", "25S03", "40003");
 
     /** The exception classes that {@link #connectsOnce} accepts, with their subclasses. */
     private static final Set<String> CONNECT_ONCE =
@@ -116,8 +115,8 @@ final class Causes {
     }
 
     /**
-     * Returns whether an exception comes from a client whose contract rules out an unreported earlier request. JDBC
-     * drivers report a reconnection by the SQL state, and gRPC has no redirects.
+     * Returns whether an exception comes from a client whose contract rules out an unreported earlier request. A
+     * JDBC driver's reconnection shows in {@link #followsRequest}, and gRPC has no redirects.
      */
     static boolean connectsOnce(Throwable failure) {
         for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
@@ -128,16 +127,18 @@ final class Causes {
         return false;
     }
 
-    /** Returns whether an exception reports an unknown outcome or a lost connection, whatever its causes are. */
+    /** Returns whether an exception reports an unknown outcome, a lost connection, or a failure to replace one. */
     static boolean followsRequest(Throwable failure) {
-        return failure instanceof OutcomeUnknownException || SQL_STATES_IN_DOUBT.contains(sqlState(failure));
+        String state = sqlState(failure);
+        return failure instanceof OutcomeUnknownException
+                || (state != null && (SqlCondition.of(state, 0).followsRequest() || Reconnections.haveCaused(failure)));
     }
 
     /**
-     * Returns the SQL state of a failure. Uses reflection, because the runtime does not require the module
-     * {@code java.sql}.
+     * Returns the SQL state of a failure; null unless it is an {@code SQLException}. Uses reflection, because the
+     * runtime does not require the module {@code java.sql}.
      */
-    private static String sqlState(Throwable failure) {
+    private static @Nullable String sqlState(Throwable failure) {
         for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
             if (type.getName().equals("java.sql.SQLException")) {
                 try {
@@ -147,6 +148,6 @@ final class Causes {
                 }
             }
         }
-        return "";
+        return null;
     }
 }

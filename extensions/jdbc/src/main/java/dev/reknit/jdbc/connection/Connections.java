@@ -56,6 +56,10 @@ public final class Connections implements AutoCloseable {
 
     private final Callable<Session> source;
     private final @Nullable Callable<Session> overflow;
+
+    /** Null if this instance opens its own connections. */
+    final @Nullable DataSource pool;
+
     private final int maxIdle;
     private final boolean plain;
     private final Semaphore holders;
@@ -91,8 +95,14 @@ public final class Connections implements AutoCloseable {
     private int fewestIdle = -1;
 
     private Connections(
-            Callable<Session> source, @Nullable Callable<Session> overflow, int maxIdle, boolean plain, int maxHeld) {
+            @Nullable DataSource pool,
+            Callable<Session> source,
+            @Nullable Callable<Session> overflow,
+            int maxIdle,
+            boolean plain,
+            int maxHeld) {
         this.holders = new Semaphore(maxHeld, true);
+        this.pool = pool;
         this.source = source;
         this.overflow = overflow;
         this.maxIdle = maxIdle;
@@ -101,7 +111,7 @@ public final class Connections implements AutoCloseable {
 
     /** Returns an instance that opens its own connections, and keeps them open. */
     public static Connections own(DriverConnector driver) {
-        return new Connections(() -> Session.of(driver.connect()), null, MAX_HELD + 1, true, MAX_HELD);
+        return new Connections(null, () -> Session.of(driver.connect()), null, MAX_HELD + 1, true, MAX_HELD);
     }
 
     /** Borrows a connection from the application's pool for each use. */
@@ -120,6 +130,7 @@ public final class Connections implements AutoCloseable {
     private static Connections of(DataSource pool, int maxIdle) {
         boolean hikari = HikariOverflow.supports(pool);
         return new Connections(
+                pool,
                 () -> Session.of(pool.getConnection()),
                 hikari ? () -> HikariOverflow.open(pool) : null,
                 maxIdle,

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +160,11 @@ public final class Database implements AutoCloseable {
 
     public long timeoutMillis() {
         return timeoutMillis;
+    }
+
+    /** Returns whether the connections come from the given pool. */
+    public boolean borrowsFrom(DataSource pool) {
+        return server.connections.pool == pool;
     }
 
     public long attemptMillis() {

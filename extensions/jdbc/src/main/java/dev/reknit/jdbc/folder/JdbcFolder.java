@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +146,11 @@ public final class JdbcFolder implements RemoteFolder {
 
     Pieces pieces() {
         return pieces;
+    }
+
+    /** Returns whether this folder's connections come from the given pool. */
+    public boolean borrowsFrom(DataSource pool) {
+        return database.borrowsFrom(pool);
     }
 
     public WriteChain chain() {

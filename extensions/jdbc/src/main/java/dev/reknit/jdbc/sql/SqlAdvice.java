@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.sql;
 
 import dev.reknit.runtime.internal.Redaction;
+import dev.reknit.runtime.internal.SqlCondition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
@@ -9,28 +10,8 @@ import java.util.Set;
 
 /** Classifies database errors, and describes them with a remedy. */
 public final class SqlAdvice {
-    /** SQL state classes: connection, transaction conflict, resources, operator intervention. */
-    private static final Set<String> PASSING_CLASSES = Set.of("08", "40", "53", "57");
-
-    private static final Set<String> PASSING = Set.of(
-            "25006", // read-only: the server is a standby
-            "25P03", // the session was idle in a transaction for too long
-            "42710", // another session is creating the table's row type
-            "42P07", // another session is creating the table
-            "55P03", // lock timeout
-            "HYT00", // H2: lock timeout
-            "90067", // H2: the connection is broken
-            "90098", // H2: the database was closed
-            "90121"); // H2: the database is being closed
-
-    /**
-     * MySQL's errors without a specific state: table full, lock timeout, read-only, killed, idle for too long. MariaDB
-     * reports 1467 if two inserts deadlock over the auto-increment lock.
-     */
-    private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1467, 1836, 1927, 4031);
-
-    /** MySQL's errors for too many connections: of the server, of any user, and of this user. */
-    private static final Set<Integer> LIMITS_IN_MYSQL = Set.of(1040, 1203, 1226);
+    /** Too many connections of the server, which drivers report with the state of any rejected connection. */
+    private static final int SERVER_FULL_IN_MYSQL = 1040;
 
     private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
     private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
@@ -47,24 +28,22 @@ public final class SqlAdvice {
 
     private SqlAdvice() {}
 
+    /** Returns the meaning of a failure, regardless of its causes. */
+    public static SqlCondition condition(SQLException failure) {
+        return SqlCondition.of(failure.getSQLState(), failure.getErrorCode());
+    }
+
     /** Returns whether a failure is transient, so that the same operation may succeed later. */
     public static boolean isPassing(SQLException failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof SQLTransientException || each instanceof SQLRecoverableException) {
                 return true;
             }
-            if (each instanceof SQLException sql
-                    && (isPassing(state(sql))
-                            || isDuplicateKey(sql)
-                            || PASSING_IN_MYSQL.contains(sql.getErrorCode()))) {
+            if (each instanceof SQLException sql && (condition(sql).isTransient() || isLostRace(sql))) {
                 return true;
             }
         }
         return failure.getNextException() != null && isPassing(failure.getNextException());
-    }
-
-    private static boolean isPassing(String state) {
-        return PASSING.contains(state) || PASSING_CLASSES.contains(state.substring(0, Math.min(2, state.length())));
     }
 
     /**
@@ -77,7 +56,7 @@ public final class SqlAdvice {
 
     /** Returns whether the server has rejected a connection because it, the database or the user has too many. */
     public static boolean isConnectionLimit(SQLException failure) {
-        return state(failure).equals("53300") || LIMITS_IN_MYSQL.contains(failure.getErrorCode());
+        return condition(failure) == SqlCondition.CONNECTION_LIMIT || failure.getErrorCode() == SERVER_FULL_IN_MYSQL;
     }
 
     /** Returns whether another session has just created the same row or table, which is no fault. */
@@ -96,7 +75,7 @@ public final class SqlAdvice {
 
     /** Returns whether PostgreSQL's {@code lock_timeout} has ended a statement. */
     public static boolean isLockUnavailable(SQLException failure) {
-        return state(failure).equals("55P03");
+        return condition(failure) == SqlCondition.LOCK_UNAVAILABLE;
     }
 
     /** Returns whether the database has chosen this transaction as the victim of a deadlock. */
@@ -134,7 +113,20 @@ public final class SqlAdvice {
         if (failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL) {
             return Sql.number(connection, MySqlSql.ROLLS_BACK_ON_TIMEOUT) != 0;
         }
-        return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
+        return state(failure).startsWith("40")
+                || condition(failure).isConnectionFailure()
+                || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
+    }
+
+    /**
+     * Returns whether a statement has failed because PostgreSQL cannot reach another server, as for a foreign table.
+     * The driver reports its own connection with the same states, but with an I/O error as the cause.
+     */
+    public static boolean isOfForeignServer(SQLException failure) {
+        SQLException origin = failure.getCause() instanceof SQLException ofBatch ? ofBatch : failure;
+        return origin.getClass().getName().equals("org.postgresql.util.PSQLException")
+                && origin.getCause() == null
+                && (state(origin).equals("08001") || state(origin).equals("08006"));
     }
 
     /** Returns whether a failure reports a missing table. */

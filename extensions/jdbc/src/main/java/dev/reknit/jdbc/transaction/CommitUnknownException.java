@@ -1,6 +1,9 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.OutcomeUnknownException;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.runtime.internal.SqlCondition;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -24,10 +27,28 @@ final class CommitUnknownException extends StoreException {
             return true;
         }
         if (failure instanceof SQLException sql
-                && (sql.getSQLState() == null || sql.getSQLState().matches("(08|57|70|HYT|40003).*"))) {
+                && (sql.getSQLState() == null || isUnanswered(SqlAdvice.condition(sql)))) {
             return true;
         }
         return (failure.getCause() != null && isUnanswered(failure.getCause()))
                 || Stream.of(failure.getSuppressed()).anyMatch(CommitUnknownException::isUnanswered);
+    }
+
+    private static boolean isUnanswered(SqlCondition condition) {
+        return condition.isConnectionFailure() || condition == SqlCondition.CANCELLED;
+    }
+
+    /**
+     * Returns whether a failure of a commit can only be the answer of the session that was asked to commit, given that
+     * the connection still works. PostgreSQL's driver never reconnects, and a deferred trigger may raise any state.
+     * Other drivers may report an error of a new session, so only errors that no login causes count.
+     */
+    static boolean isRefusal(SQLException failure, Dialect dialect) {
+        SqlCondition condition = SqlAdvice.condition(failure);
+        return !isUnanswered(failure)
+                && (dialect == Dialect.POSTGRESQL
+                        || condition.rejectsChanges()
+                        || condition == SqlCondition.CONFLICT
+                        || condition == SqlCondition.TEMPORARILY_REJECTED);
     }
 }

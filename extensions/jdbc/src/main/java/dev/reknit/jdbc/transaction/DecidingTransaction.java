@@ -14,6 +14,8 @@ import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.shared.RowParticipant;
+import dev.reknit.runtime.internal.SqlCondition;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Method;
@@ -109,6 +111,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     /** The failure that caused the database to roll back earlier statements of this transaction, if any. */
     private @Nullable SQLException aborted;
+
+    /** Whether a statement has failed because of an outage. */
+    private boolean isDisconnected;
 
     private @Nullable Dialect dialect;
 
@@ -328,6 +333,11 @@ public abstract class DecidingTransaction implements OuterTransaction {
      * the failure has undone earlier statements.
      */
     final void failed(SQLException failure) {
+        if (SqlAdvice.condition(failure) == SqlCondition.CONFLICT && !SqlAdvice.isLockTimeout(failure)) {
+            TransactionFailures.add(failure, source, /* isOutage= */ false);
+        } else if (!SqlAdvice.isOfForeignServer(failure)) {
+            isDisconnected |= source.noteIfOutage(failure);
+        }
         try {
             if (aborted == null
                     && statements > 1
@@ -337,6 +347,14 @@ public abstract class DecidingTransaction implements OuterTransaction {
         } catch (SQLException broken) {
             aborted = failure;
         }
+    }
+
+    /** Returns the exception of a failed rollback, which may replace that of an outage in the application's handler. */
+    final SQLException rollbackFailed(SQLException failure) {
+        if (isDisconnected) {
+            TransactionFailures.add(failure, source, /* isOutage= */ true);
+        }
+        return failure;
     }
 
     final void checkNotRolledBack() throws SQLException {

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.transaction;
 
+import dev.reknit.jdbc.sql.SqlAdvice;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -26,7 +27,7 @@ public final class Enlistment {
         try {
             borrowed.setAutoCommit(true);
         } catch (SQLException rejected) {
-            if (String.valueOf(rejected.getSQLState()).startsWith("08")) {
+            if (SqlAdvice.condition(rejected).isConnectionFailure()) {
                 throw rejected;
             }
             return true;

@@ -127,7 +127,14 @@ public final class JoinedConnection implements InvocationHandler {
                 mode = mode == Mode.POOL_DEFAULT ? Mode.CHECKED : mode;
                 return mode == Mode.AUTO_COMMIT;
             case "setAutoCommit":
-                setAutoCommit(Boolean.TRUE.equals(first));
+                try {
+                    setAutoCommit(Boolean.TRUE.equals(first));
+                } catch (SQLException failure) {
+                    if (Boolean.FALSE.equals(first)) {
+                        source.noteIfOutage(failure);
+                    }
+                    throw failure;
+                }
                 return null;
             case "setReadOnly":
                 isDeclaredReadOnly = Boolean.TRUE.equals(first);
@@ -298,11 +305,7 @@ public final class JoinedConnection implements InvocationHandler {
         }
         DecidingTransaction found = DecidingTransaction.find(unit, source);
         if (found == null && canEndWith(unit)) {
-            JoinedTransaction begun = new JoinedTransaction(source, this, own());
-            begun.join(unit);
-            begun.admit(this);
-            joined = begun;
-            begun.start();
+            beginIn(unit);
         } else if (found instanceof JoinedTransaction shared
                 && !shared.isOver()
                 && !isUsed()
@@ -313,6 +316,19 @@ public final class JoinedConnection implements InvocationHandler {
             atEnd.clear();
         }
         return joined;
+    }
+
+    private void beginIn(AtomicUnit unit) throws SQLException {
+        try {
+            JoinedTransaction begun = new JoinedTransaction(source, this, own());
+            begun.join(unit);
+            begun.admit(this);
+            joined = begun;
+            begun.start();
+        } catch (SQLException failure) {
+            source.noteIfOutage(failure);
+            throw failure;
+        }
     }
 
     /** Returns whether a unit exists only because of {@code joinTransactions}. */

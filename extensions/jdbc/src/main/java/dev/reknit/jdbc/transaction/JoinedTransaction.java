@@ -199,11 +199,11 @@ public final class JoinedTransaction extends DecidingTransaction {
             try {
                 complete(false);
             } catch (SQLException refused) {
-                throw new SQLException(
+                throw rollbackFailed(new SQLException(
                         "the rollback of " + unit + " failed: " + refused.getMessage()
                                 + ". If Jakarta's manager owns the transaction, begin it with JakartaTransactions",
                         refused.getSQLState(),
-                        refused);
+                        refused));
             }
         }
     }
@@ -357,13 +357,13 @@ public final class JoinedTransaction extends DecidingTransaction {
     }
 
     /**
-     * Returns whether the database has definitely refused a commit. A refusal is trusted only if it comes from a
-     * session that is still alive.
+     * Returns whether the database has definitely refused a commit. A successful rollback alone does not show that,
+     * because the driver may have replaced the session.
      */
     private boolean isRefused(AtomicUnit of, SQLException failure) {
         try {
             complete(false);
-            if (!CommitUnknownException.isUnanswered(failure)) {
+            if (CommitUnknownException.isRefusal(failure, knownDialect())) {
                 return true;
             }
         } catch (SQLException broken) {

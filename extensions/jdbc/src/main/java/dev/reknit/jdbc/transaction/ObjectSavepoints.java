@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Rider;
+import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.StoreCode;
@@ -145,7 +146,7 @@ final class ObjectSavepoints {
         }
         if (expected > 0
                 || counter instanceof TransactionCounter.Setting
-                || String.valueOf(failure.getSQLState()).startsWith("08")) {
+                || SqlAdvice.condition(failure).isConnectionFailure()) {
             throw failure;
         }
         unavailable = failure;

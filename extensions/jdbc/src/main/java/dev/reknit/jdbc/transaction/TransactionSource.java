@@ -4,14 +4,19 @@ import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.connection.HikariOverflow;
 import dev.reknit.jdbc.connection.NetworkDeadline;
+import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.jdbc.sql.JdbcSettings;
 import dev.reknit.jdbc.sql.Places;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Decider;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.SqlCondition;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.state.PoolOrder;
 import dev.reknit.runtime.store.StoreException;
@@ -37,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The state behind one {@code AtomicDataSource}: its pool, its decision tables, and the transactions that threads have
  * begun on it. Thread-safe.
  */
-public final class TransactionSource {
+public final class TransactionSource implements TransactionFailures.Source {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final DataSource facade;
@@ -349,8 +354,33 @@ public final class TransactionSource {
 
     private Connection open(JoinedConnection.Opener direct, JoinedConnection.Opener ordered) throws SQLException {
         Coordinator manager = coordinator();
-        Connection managed = manager == null ? null : manager.connection(this, direct);
-        return managed != null ? managed : JoinedConnection.open(this, ordered);
+        try {
+            Connection managed = manager == null ? null : manager.connection(this, direct);
+            return managed != null ? managed : JoinedConnection.open(this, ordered);
+        } catch (SQLException failure) {
+            noteIfOutage(failure);
+            throw failure;
+        }
+    }
+
+    /**
+     * Records that an atomic call has lost its connection or got none, and returns whether that is so. An expired
+     * transaction is no outage, because it would expire again.
+     */
+    boolean noteIfOutage(SQLException failure) {
+        SqlCondition condition = SqlAdvice.condition(failure);
+        boolean isOutage = AtomicUnit.current() != null
+                && condition.isConnectionFailure()
+                && condition != SqlCondition.TRANSACTION_EXPIRED;
+        if (isOutage) {
+            TransactionFailures.add(failure, this, /* isOutage= */ true);
+        }
+        return isOutage;
+    }
+
+    @Override
+    public boolean holds(@Nullable Object files) {
+        return files instanceof JdbcFolder folder && folder.borrowsFrom(target);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.workflow.PostgresInbox.Deleted;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.RunState;
@@ -565,6 +566,11 @@ public final class PostgresRunStore implements RunStore {
     @Override
     public boolean isOutage(Throwable failure) {
         return outages.haveCaused(failure);
+    }
+
+    @Override
+    public boolean isReachedBy(TransactionFailures.Source source) {
+        return transactions.hasReached(source);
     }
 
     @Override

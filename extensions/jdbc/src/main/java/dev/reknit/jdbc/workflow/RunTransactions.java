@@ -11,6 +11,7 @@ import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.jdbc.transaction.WatchedStatement;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.internal.RunStore;
 import java.sql.Connection;
@@ -73,6 +74,11 @@ final class RunTransactions {
         } catch (SQLException e) {
             throw failed(e);
         }
+    }
+
+    /** Returns whether a data source is known to reach the store. */
+    boolean hasReached(TransactionFailures.Source source) {
+        return source instanceof TransactionSource known && reachesStore.getOrDefault(known, false);
     }
 
     private StoreException failed(SQLException cause) {

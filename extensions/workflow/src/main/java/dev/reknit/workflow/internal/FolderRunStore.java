@@ -4,6 +4,8 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.IoThread;
@@ -84,6 +86,7 @@ public final class FolderRunStore implements RunStore {
     private final UUID session = UUID.randomUUID();
 
     final Environment environment = Environment.current();
+    private final String storeName;
     private final FolderInbox inbox = new FolderInbox(this, ConcurrentHashMap.newKeySet());
     private final FolderIndex index = new FolderIndex(this);
     private final Outages outages = new Outages();
@@ -113,6 +116,7 @@ public final class FolderRunStore implements RunStore {
 
     /** Recovers the runs of a named store. */
     public FolderRunStore(String store) {
+        storeName = store;
         try {
             for (int i = 0; i < SHARDS; i++) {
                 shards.add(new RunShard(store, i));
@@ -650,6 +654,12 @@ public final class FolderRunStore implements RunStore {
     @Override
     public boolean isOutage(Throwable failure) {
         return outages.haveCaused(failure);
+    }
+
+    @Internal
+    @Override
+    public boolean isReachedBy(TransactionFailures.Source source) {
+        return source.holds(Stores.of(environment).named(storeName).files());
     }
 
     @Override

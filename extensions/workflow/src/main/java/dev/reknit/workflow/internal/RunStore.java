@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
@@ -182,6 +183,12 @@ public interface RunStore extends AutoCloseable {
 
     /** Returns whether this store has thrown an exception, or one of its causes, because it was unavailable. */
     default boolean isOutage(Throwable failure) {
+        return false;
+    }
+
+    /** Returns whether a data source of the application is known to lead to the database of this store. */
+    @Internal
+    default boolean isReachedBy(TransactionFailures.Source source) {
         return false;
     }
 

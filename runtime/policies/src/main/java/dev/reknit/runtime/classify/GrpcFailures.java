@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Classifies the status exceptions of gRPC.
  *
  * <p>{@code UNAVAILABLE}, {@code DEADLINE_EXCEEDED} and {@code RESOURCE_EXHAUSTED} are {@linkplain Verdict#TRANSIENT
- * transient}. {@code INTERNAL}, {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are
- * {@linkplain Verdict#PERMANENT permanent}. {@code ABORTED} is retried without counting as a failure. Any other code is
- * an answer.
+ * transient}, and so is {@code CANCELLED} if the server or a proxy has reset the stream. {@code INTERNAL},
+ * {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are {@linkplain Verdict#PERMANENT permanent}.
+ * {@code ABORTED} is retried without counting as a failure. Any other code is an answer.
  *
  * <p>As in gRPC's own retries (gRFC A6), the trailer {@code grpc-retry-pushback-ms} gives the delay, and forbids the
  * retry if it is negative or malformed; and an expired deadline of the caller ends the retries. A call that was not
@@ -55,6 +55,7 @@ public final class GrpcFailures implements Classifier {
             case "UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED" -> Verdict.TRANSIENT;
             case "INTERNAL", "UNKNOWN", "DATA_LOSS", "UNIMPLEMENTED" -> Verdict.PERMANENT;
             case "ABORTED" -> Verdict.CONFLICT.with(Repeat.IF_IDEMPOTENT);
+            case "CANCELLED" -> isReset(failure) ? Verdict.TRANSIENT : Verdict.ANSWER;
             default -> Verdict.ANSWER;
         };
         if (verdict.repeat() == Repeat.NEVER) {
@@ -62,6 +63,12 @@ public final class GrpcFailures implements Classifier {
         }
         int millis = isLocal(failure) || hasContextExpired(code.getDeclaringClass()) ? -1 : pushbackMillis(failure);
         return millis < 0 ? verdict.with(Repeat.NEVER) : verdict.after(Duration.ofMillis(millis));
+    }
+
+    /** Returns whether the peer has reset the stream, by the descriptions of the Netty and OkHttp transports. */
+    private static boolean isReset(Throwable failure) {
+        return DESCRIPTION.read(STATUS.read(failure)) instanceof String description
+                && (description.startsWith("RST_STREAM closed stream") || description.endsWith("\nRst Stream"));
     }
 
     /** Returns whether a message or its metadata exceeds a fixed limit, which the next attempt would exceed again. */

@@ -4,23 +4,29 @@ import dev.reknit.Classifier;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.Getter;
+import dev.reknit.runtime.internal.Reconnections;
+import dev.reknit.runtime.internal.SqlCondition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies a {@code SQLException} by its SQL state, also as the cause of a Spring or JPA exception. The guarded
  * method must contain the whole transaction.
  *
- * <p>A failure to get a connection is {@linkplain Verdict#NOT_EXECUTED not executed}, a lost connection or a timeout
- * {@linkplain Verdict#TRANSIENT transient}, and a deadlock or serialization failure a {@linkplain Verdict#CONFLICT
- * conflict}. Constraint violations, invalid data and syntax errors are answers.
+ * <p>A failure to get a connection, also at a connection limit, is {@linkplain Verdict#NOT_EXECUTED not executed}. A
+ * lost connection or transaction, a failed reconnection inside a statement or commit, and a timeout are {@linkplain
+ * Verdict#TRANSIENT transient}. A deadlock or serialization failure is a {@linkplain Verdict#CONFLICT conflict}.
+ * Constraint violations, invalid data and syntax errors are answers. Where MySQL and MariaDB report only a general
+ * state, their error code decides.
  *
  * <p>A transaction may have committed although its connection was lost, so declare whether the method is
  * {@link dev.reknit.Idempotent}. An undeclared method is retried, and the build warns of it.
  */
 public final class SqlFailures implements Classifier {
     private static final Getter STATE = Getter.of("getSQLState", "java.sql.SQLException");
+    private static final Getter CODE = Getter.of("getErrorCode", "java.sql.SQLException");
     private static final Getter TRANSIENT_CONNECTION =
             Getter.of("getMessage", "java.sql.SQLTransientConnectionException");
+    private static final Verdict IN_DOUBT = Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT);
 
     /** Creates the classifier. */
     public SqlFailures() {}
@@ -33,26 +39,24 @@ public final class SqlFailures implements Classifier {
                 && message.contains("Connection is not available")) {
             return Verdict.NOT_EXECUTED;
         }
-        if (!(STATE.read(failure) instanceof String state) || state.length() < 2) {
+        if (!(STATE.read(failure) instanceof String state)) {
             return null;
         }
-        return switch (state) {
-            case "08001", "08004", "25006", "53300", "57P03" -> Verdict.NOT_EXECUTED;
-            case "08007", "40003" -> Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT);
-            case "40001", "40P01" -> Verdict.CONFLICT;
-            case "55P03" -> Verdict.CONFLICT.with(Repeat.IF_IDEMPOTENT);
-            case "HYT00", "HYT01" -> Verdict.TRANSIENT;
-            case "40002" -> Verdict.ANSWER;
-            default -> ofClass(state.substring(0, 2));
-        };
-    }
-
-    private static @Nullable Verdict ofClass(String stateClass) {
-        return switch (stateClass) {
-            case "08", "53", "57", "58" -> Verdict.TRANSIENT;
-            case "28", "XX" -> Verdict.PERMANENT;
-            case "02", "0A", "21", "22", "23", "25", "42", "44", "45", "P0" -> Verdict.ANSWER;
-            default -> null;
+        // MariaDB's driver has reconnected. Unless it reports a lost transaction, the request may have committed.
+        if (state.equals("25S03") && !String.valueOf(failure.getMessage()).endsWith("was lost")) {
+            return IN_DOUBT;
+        }
+        return switch (SqlCondition.of(state, CODE.readInt(failure))) {
+            case NOT_CONNECTED, CONNECTION_LIMIT ->
+                Reconnections.haveCaused(failure) ? Verdict.TRANSIENT : Verdict.NOT_EXECUTED;
+            case READ_ONLY -> Verdict.NOT_EXECUTED;
+            case CONNECTION_FAILED, SESSION_LOST, TRANSACTION_EXPIRED, CANCELLED, RESOURCE_FAILURE -> Verdict.TRANSIENT;
+            case OUTCOME_UNKNOWN -> IN_DOUBT;
+            case CONFLICT -> Verdict.CONFLICT;
+            case LOCK_UNAVAILABLE -> Verdict.CONFLICT.with(Repeat.IF_IDEMPOTENT);
+            case LOGIN_DENIED, INTERNAL_ERROR -> Verdict.PERMANENT;
+            case INVALID_DATA, INVALID_STATEMENT -> Verdict.ANSWER;
+            case TEMPORARILY_REJECTED, ROUTINE_FAILED, TOO_COMPLEX, OTHER -> null;
         };
     }
 }

@@ -84,7 +84,7 @@ public final class Getter extends ClassValue<Optional<MethodHandle>> {
     }
 
     /** As {@link #read(Object)}, with 0 in place of null. */
-    int readInt(@Nullable Object receiver) {
+    public int readInt(@Nullable Object receiver) {
         MethodHandle handle = handle(receiver);
         try {
             return handle == null ? 0 : (int) handle.invokeExact(receiver);

@@ -6,13 +6,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A TCP proxy between loopback ports that injects network faults. Thread-safe. */
 public final class FaultProxy implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<@Nullable Cut> cut = new AtomicReference<>();
+    private volatile ServerSocket listener;
     private int target;
     private boolean down;
     private boolean silent;
@@ -20,7 +25,18 @@ public final class FaultProxy implements AutoCloseable {
     /** Starts forwarding to a loopback port. */
     public FaultProxy(int target) throws IOException {
         this.target = target;
-        inBackground(this::accept);
+        listener = listen(0);
+    }
+
+    private ServerSocket listen(int port) throws IOException {
+        ServerSocket socket = new ServerSocket(port, 128, InetAddress.getLoopbackAddress());
+        inBackground(() -> accept(socket));
+        return socket;
+    }
+
+    /** Listens on the same port again. Since {@link #close()}, it has refused connections. */
+    public void reopen() throws IOException {
+        listener = listen(port());
     }
 
     /** Returns the port that the proxy listens on. */
@@ -70,10 +86,33 @@ public final class FaultProxy implements AutoCloseable {
         target = port;
     }
 
-    private void accept() {
+    /**
+     * Closes the next connection that sends a certain request, which must not be encrypted. The client gets no reply.
+     *
+     * @param isExecuted whether the server gets the request, and has replied before the connection closes
+     * @param task runs just before the connection closes
+     */
+    public void cutAt(Pattern request, boolean isExecuted, Runnable task) {
+        cut.set(new Cut(request, isExecuted, task));
+    }
+
+    private record Cut(Pattern request, boolean isExecuted, Runnable task) {}
+
+    private @Nullable Cut takeCut(byte[] sent, int count) {
+        Cut next = cut.get();
+        return next != null
+                        && next.request()
+                                .matcher(new String(sent, 0, count, StandardCharsets.ISO_8859_1))
+                                .find()
+                        && cut.compareAndSet(next, null)
+                ? next
+                : null;
+    }
+
+    private void accept(ServerSocket socket) {
         try {
             while (true) {
-                connect(new Link(listener.accept()));
+                connect(new Link(socket.accept()));
             }
         } catch (IOException closed) {
             reset();
@@ -111,6 +150,7 @@ public final class FaultProxy implements AutoCloseable {
         private final Socket client;
         private final Socket server = new Socket();
         private volatile boolean dropping;
+        private volatile @Nullable Cut atReply;
 
         Link(Socket client) {
             this.client = client;
@@ -122,6 +162,13 @@ public final class FaultProxy implements AutoCloseable {
                 to.setTcpNoDelay(true);
                 InputStream input = from.getInputStream();
                 for (int count = input.read(buffer); count >= 0 && !dropping; count = input.read(buffer)) {
+                    Cut due = from == client ? takeCut(buffer, count) : atReply;
+                    if (due != null && from == client && due.isExecuted()) {
+                        atReply = due;
+                    } else if (due != null) {
+                        due.task().run();
+                        break;
+                    }
                     to.getOutputStream().write(buffer, 0, count);
                 }
             } catch (IOException broken) {

@@ -1,6 +1,7 @@
 package dev.reknit.samples.postgres;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -8,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 
 /** A MariaDB or MySQL server with its own data and loopback port. Its driver must be on the class path. */
 public final class MySqlServer implements AutoCloseable {
@@ -25,8 +27,7 @@ public final class MySqlServer implements AutoCloseable {
 
     /** Starts Debian's MariaDB, without accounts. */
     public static MySqlServer mariaDb() throws IOException, InterruptedException {
-        MySqlServer server = new MySqlServer(
-                "mariadb", Installation.fromDebian("mariadb-server-core", "mariadbd"), "--skip-grant-tables");
+        MySqlServer server = new MySqlServer("mariadb", mariaDbProgram(), "--skip-grant-tables");
         server.process.run(List.of("mkdir", "data"));
         server.process.run(server.command("--bootstrap"));
         server.start();
@@ -35,11 +36,39 @@ public final class MySqlServer implements AutoCloseable {
 
     /** Starts conda-forge's MySQL. */
     public static MySqlServer mySql() throws IOException, InterruptedException {
-        MySqlServer server = new MySqlServer(
-                "mysql", Installation.fromCondaForge("mysql-server", "mysqld").resolve("mysqld"), "--loose-mysqlx=off");
+        MySqlServer server = new MySqlServer("mysql", mySqlProgram(), "--loose-mysqlx=off");
         server.process.run(server.command("--initialize-insecure"));
         server.start();
         return server;
+    }
+
+    private static Path mariaDbProgram() throws IOException, InterruptedException {
+        return Installation.fromDebian("mariadb-server-core", "mariadbd");
+    }
+
+    private static Path mySqlProgram() throws IOException, InterruptedException {
+        return Installation.fromCondaForge("mysql-server", "mysqld").resolve("mysqld");
+    }
+
+    /** As {@link PostgresServer#isExpected}, for MariaDB and the variable {@code REKNIT_MYSQL}. */
+    public static boolean isMariaDbExpected() throws Exception {
+        return isExpected("MariaDB", MySqlServer::mariaDbProgram);
+    }
+
+    /** As {@link PostgresServer#isExpected}, for MySQL and the variable {@code REKNIT_MYSQL}. */
+    public static boolean isMySqlExpected() throws Exception {
+        return isExpected("MySQL", MySqlServer::mySqlProgram);
+    }
+
+    private static boolean isExpected(String name, Callable<Path> program) throws Exception {
+        try {
+            return Boolean.getBoolean("reknit.slow")
+                    || "required".equals(System.getenv("REKNIT_MYSQL"))
+                    || Files.isExecutable(program.call());
+        } catch (IOException none) {
+            SkippedTests.report(name, String.valueOf(none.getMessage()));
+            return false;
+        }
     }
 
     private List<String> command(String last) {

@@ -3,6 +3,8 @@ package dev.reknit.workflow.internal.store;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.OutcomeUnknownException;
+import dev.reknit.runtime.internal.SqlCondition;
+import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.internal.FencedException;
 import java.sql.SQLException;
@@ -13,17 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait. */
 public final class CommitFailures {
-    /** SQL states of invalid data, violated constraints, and errors that triggers raise. */
-    private static final List<String> REJECTIONS = List.of("09", "22", "23", "27", "2F", "38", "44", "45", "P0");
-
     /**
      * The SQL state with which PostgreSQL rejects any statement that follows a failed statement in the same
      * transaction.
      */
     private static final String ABORTED = "25P02";
 
-    /** SQL states by which a working database rejects a statement: a conflict, a missing right or table, a limit. */
-    private static final List<String> NO_OUTAGES = List.of("0A", "40", "42", "54");
+    /** The errors by which a working database rejects a statement: a conflict, a missing right or table, a limit. */
+    private static final List<SqlCondition> NO_OUTAGES =
+            List.of(SqlCondition.CONFLICT, SqlCondition.INVALID_STATEMENT, SqlCondition.TOO_COMPLEX);
 
     private static final int MAX_CAUSES = 20;
 
@@ -46,14 +46,29 @@ public final class CommitFailures {
                         || each instanceof FencedException
                         || (each instanceof StoreException
                                 && !isAborted(each)
-                                && REJECTIONS.stream().noneMatch(sqlState(each)::startsWith)));
+                                && !condition(each).rejectsChanges()));
     }
 
     /** Returns whether an exception of a store means that the store is unavailable, whatever it is asked. */
     public static boolean isOutage(Throwable failure) {
-        return !(failure instanceof FencedException)
-                && isOfStore(failure)
-                && NO_OUTAGES.stream().noneMatch(sqlState(failure)::startsWith);
+        return !(failure instanceof FencedException) && isOfStore(failure) && !NO_OUTAGES.contains(condition(failure));
+    }
+
+    /**
+     * Returns where an atomic call's own transaction has met the conflicts and outages that have caused an exception. If
+     * Spring's rollback has failed, only the exception that it has replaced counts.
+     */
+    public static Stream<TransactionFailures.Origin> ofOwnTransaction(Throwable failure) {
+        Throwable replaced = causes(failure)
+                .map(CommitFailures::replacedBy)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(failure);
+        return causes(replaced).map(TransactionFailures::originOf).filter(Objects::nonNull);
+    }
+
+    private static SqlCondition condition(Throwable failure) {
+        return SqlCondition.of(sqlState(failure), 0);
     }
 
     private static String sqlState(Throwable failure) {
