@@ -2,6 +2,7 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
@@ -38,10 +39,18 @@ public final class Holdings {
     private final Set<Identity> renamed = new HashSet<>();
     private final Set<String> skipped = new LinkedHashSet<>();
     private final Map<Long, Identity> names = new HashMap<>();
+    private final Set<Long> filed = new HashSet<>();
     private final Map<Long, Long> marks = new HashMap<>();
     private final Map<Long, Checkpoint> byNumber = new HashMap<>();
     private final Map<UUID, UnitRecord> inDoubt = new LinkedHashMap<>();
 
+    /**
+     * The names of all declared objects, once {@link #named} has needed that of a removed one. {@link #names} omits
+     * those, since a journal that is retained for backups can have millions.
+     */
+    private @Nullable Map<Long, Identity> declaredNames;
+
+    private boolean hasRemovals;
     private boolean hasPackedNames;
 
     private Holdings(Store store) {
@@ -73,8 +82,13 @@ public final class Holdings {
 
     private void note(JournalRecord record) {
         if (record instanceof JournalRecord.Declared declared) {
-            Declaration declaration = declared.declaration();
-            names.put(declared.object(), new Identity(declaration.name().intern(), declaration.key()));
+            names.put(declared.object(), identityOf(declared));
+        } else if (record instanceof JournalRecord.Directory) {
+            for (DirectoryItem each : DirectoryItem.in(record)) {
+                if (each.isRemoval() && !each.isErasure()) {
+                    Objects.requireNonNullElse(each.numbers(), List.<Long>of()).forEach(this::forgetName);
+                }
+            }
         } else if (record instanceof JournalRecord.Abort abort) {
             marks.put(abort.target(), abort.position());
         } else if (record instanceof JournalRecord.Unit outcome) {
@@ -87,7 +101,32 @@ public final class Holdings {
         }
     }
 
+    private static Identity identityOf(JournalRecord.Declared declared) {
+        Declaration declaration = declared.declaration();
+        return new Identity(declaration.name().intern(), declaration.key());
+    }
+
+    private void forgetName(long number) {
+        if (!filed.contains(number)) {
+            hasRemovals |= names.remove(number) != null;
+        }
+    }
+
+    private Map<Long, Identity> declaredNames() {
+        if (declaredNames == null) {
+            Map<Long, Identity> all = new HashMap<>();
+            index.store().read(index.store().first(), JournalRecord.reader(record -> {
+                if (record instanceof JournalRecord.Declared declared) {
+                    all.put(declared.object(), identityOf(declared));
+                }
+            }));
+            declaredNames = all;
+        }
+        return declaredNames;
+    }
+
     private void add(StoredCheckpoint file) {
+        filed.add(file.header().number());
         byNumber.put(file.number(), new Checkpoint(file.snapshot(), file.header()));
         names.put(file.header().number(), file.owner());
     }
@@ -227,6 +266,9 @@ public final class Holdings {
      */
     @Nullable
     public Identity named(long number) {
+        if (!names.containsKey(number) && hasRemovals && declaredNames().containsKey(number)) {
+            return declaredNames().get(number);
+        }
         if (!names.containsKey(number) && !hasPackedNames && !packs().all().isEmpty()) {
             // The journal may still have records of an object after the record that names it was pruned. Take the
             // missing names from the packs, once.

@@ -101,6 +101,11 @@ public final class StoreIndex {
             finder.read(record);
             records.read(position, type, data.duplicate());
             directory.read(record);
+            if (!isPastPacks && record instanceof JournalRecord.Directory) {
+                // The packs cover these tombstones. A journal that is retained for backups can have millions.
+                dropRemovedFiles();
+                log.removed().clear();
+            }
         });
         beginAfterPacks(packs, identitiesByNumber); // In case no record follows the packs.
         dropRemovedFiles(); // Applies the tombstones after the packs.
@@ -133,7 +138,6 @@ public final class StoreIndex {
      */
     private void beginAfterPacks(Packs packs, Map<Long, Identity> identitiesByNumber) {
         if (!isPastPacks && packs.position() > 0) {
-            dropRemovedFiles(); // Applies the tombstones so far, before they are discarded.
             log.discardUpTo(packs.position(), any -> false);
             identitiesByNumber.forEach((number, identity) -> log.name(number, identity.name(), identity.key()));
         }
