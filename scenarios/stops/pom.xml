@@ -69,6 +69,11 @@
             <artifactId>HikariCP</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Last, since this jar bundles the runtime and a logger. -->
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores durable objects to earlier states while the application runs. Thread-safe.
@@ -100,12 +101,15 @@ public final class RestorePoints {
             throw new RefusedCallException(
                     durable + " cannot be restored within a checkpointed call; do it after the call");
         }
-        AtomicReference<Restored> restored = new AtomicReference<>();
-        Checkpoints.join(durable.store().submit(() -> {
-            try (Environment.Binding ignored = durable.store().environment().bind()) {
-                restored.set(new LiveRestore(durable, moment).run());
-            }
-        }));
+        LiveRestore restore = new LiveRestore(durable, moment);
+        AtomicReference<@Nullable Restored> restored = new AtomicReference<>();
+        while (restored.get() == null) {
+            Checkpoints.join(durable.store().submit(() -> {
+                try (Environment.Binding ignored = durable.store().environment().bind()) {
+                    restored.set(restore.run());
+                }
+            }));
+        }
         Reference.reachabilityFence(object);
         return Objects.requireNonNull(restored.get());
     }

@@ -208,7 +208,12 @@ public enum StoreCode implements Condition {
             WARN,
             "method read state during a call of another thread",
             "method object",
-            "annotate the reading method with @Checkpointed, unless it is part of that call, as in a parallel stream");
+            "annotate the reading method with @Checkpointed, unless it is part of that call, as in a parallel stream"),
+    CHECKPOINT_DELAYED(
+            WARN,
+            "checkpoint waits for a running call",
+            "object method seconds",
+            "give the call a time limit, as by @Timeout, or wait outside of checkpointed methods");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

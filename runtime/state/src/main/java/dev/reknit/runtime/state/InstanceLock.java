@@ -8,6 +8,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.changes.PartOwners;
+import dev.reknit.runtime.state.locks.Handover;
 import dev.reknit.runtime.state.locks.LockWait;
 import dev.reknit.runtime.state.threads.WriteHistory;
 import dev.reknit.runtime.time.Clock;
@@ -15,8 +16,8 @@ import java.lang.ref.Reference;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #leave} returns to the noted hold count, whether or not the call has acquired the lock.
  * </ol>
  *
- * <p>Work that is not a call, such as a checkpoint, uses {@link #await()} and {@code unlock}.
+ * <p>Work that is not a call uses {@link #await()} and {@code unlock}. A thread that serves several objects must not wait
+ * for a call, so it uses {@link #tryLockAhead} and {@link #atEndOfCall} instead ({@link Handover}).
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -70,6 +72,12 @@ public final class InstanceLock extends ReentrantLock {
 
     /** How often a waiting thread checks for a deadlock, and whether another transaction holds the lock. */
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long {@link #tryLockAhead} waits for the running call. */
+    private static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** How often a call that gives way checks whether the reservation has ended. */
+    private static final long RESERVED_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** The time limit that {@link Residence#enter} receives for a call outside a transaction. */
     private static final long NOT_ATOMIC = -1;
@@ -103,6 +111,12 @@ public final class InstanceLock extends ReentrantLock {
 
     /** Null until a call has released this lock, or another lock of the object, before its caller has ended. */
     private transient volatile @Nullable WriteHistory history;
+
+    /** Null until background work has met a running call. */
+    private transient volatile @Nullable Handover handover;
+
+    /** The method of the last outermost call on a durable object, for messages. Written with the lock held. */
+    private transient @Nullable Site lastCall;
 
     private InstanceLock() {}
 
@@ -187,6 +201,9 @@ public final class InstanceLock extends ReentrantLock {
     private void acquireLocally(Object object, Site site) {
         if (!tryLock()) {
             new LockWait(this, object, site).enter();
+        }
+        if (commitListener != null && getHoldCount() == 1) {
+            lastCall = site;
         }
         countCall();
     }
@@ -368,20 +385,14 @@ public final class InstanceLock extends ReentrantLock {
      * @return false if the lock was not released in time
      */
     public boolean await() {
-        return awaitUnless(() -> false);
-    }
-
-    /** As {@link #await}, but also returns false soon after a condition has become true. */
-    @Internal
-    public boolean awaitUnless(BooleanSupplier givesUp) {
-        return acquireOutsideCall(/* breaksDeadlock= */ false, givesUp);
+        return acquireOutsideCall(/* breaksDeadlock= */ false);
     }
 
     /**
      * Acquires the lock. Only application threads break a deadlock by throwing; Reknit's own threads keep waiting until
      * an application thread has done so.
      */
-    private boolean acquireOutsideCall(boolean breaksDeadlock, BooleanSupplier givesUp) {
+    private boolean acquireOutsideCall(boolean breaksDeadlock) {
         if (tryLock()) {
             return true;
         }
@@ -391,7 +402,7 @@ public final class InstanceLock extends ReentrantLock {
         try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for the end of a checkpointed call")) {
             while (true) {
                 long left = limit.updateRemaining(clock.nanoTime());
-                if (left <= 0 || givesUp.getAsBoolean()) {
+                if (left <= 0) {
                     return false;
                 }
                 try {
@@ -441,6 +452,121 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    // ---- handing the lock over to background work
+
+    /** Acquires the lock before any call that waits for it, unless the running call goes on for some milliseconds. */
+    @Internal
+    public boolean tryLockAhead() {
+        boolean isLocked = super.tryLock();
+        try {
+            if (!isLocked) {
+                reserve();
+                isLocked = super.tryLock(AHEAD_NANOS, TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException kept) {
+            Thread.currentThread().interrupt();
+        }
+        Handover waiting = handover;
+        if (waiting != null) {
+            waiting.endReservation();
+            runActions(waiting);
+        }
+        return isLocked;
+    }
+
+    /**
+     * Runs a short action with the lock: now, or on the thread of the running call when that ends. The action may
+     * throw only a {@link VirtualMachineError}, after which it is repeated.
+     *
+     * @return whether the action has certainly run
+     */
+    @Internal
+    public boolean atEndOfCall(Runnable action) {
+        if (super.tryLock()) {
+            try {
+                action.run();
+            } finally {
+                unlock();
+            }
+            return true;
+        }
+        handover().add(action);
+        if (super.tryLock()) { // The call has ended meanwhile.
+            unlock();
+        }
+        return false;
+    }
+
+    /** Makes calls give way for a short time, until the next {@link #tryLockAhead}. */
+    @Internal
+    public void reserve() {
+        handover().reserve();
+    }
+
+    private synchronized Handover handover() {
+        Handover known = Objects.requireNonNullElseGet(handover, Handover::new);
+        handover = known;
+        return known;
+    }
+
+    @Override
+    public boolean tryLock() {
+        return super.tryLock() && (handover == null || !givesWay(handover));
+    }
+
+    @Override
+    public boolean tryLock(long timeout, TimeUnit unit) throws InterruptedException {
+        long left = Math.max(0, unit.toNanos(timeout));
+        long end = System.nanoTime() + left;
+        while (super.tryLock(left, TimeUnit.NANOSECONDS)) {
+            if (handover == null || !givesWay(handover)) {
+                return true;
+            }
+            LockSupport.parkNanos(Math.min(left, RESERVED_PAUSE_NANOS));
+            left = end - System.nanoTime();
+            if (left <= 0) {
+                break;
+            }
+        }
+        return false;
+    }
+
+    /** Releases a lock that was just acquired, if it is reserved. */
+    private boolean givesWay(Handover waiting) {
+        runActions(waiting);
+        boolean givesWay = waiting.isReserved() && getHoldCount() == 1;
+        if (givesWay) {
+            unlock();
+        }
+        return givesWay;
+    }
+
+    @Override
+    public void unlock() {
+        if (handover != null) {
+            runActions(handover);
+        }
+        super.unlock();
+        // An action may have been added in between. If another thread has the lock by now, that thread runs it.
+        if (handover != null && handover.hasActions() && super.tryLock()) {
+            runActions(handover);
+            super.unlock();
+        }
+    }
+
+    /** An action that takes the lock has a second hold, and so starts no further action. */
+    private void runActions(Handover waiting) {
+        if (getHoldCount() == 1) {
+            waiting.runActions();
+        }
+    }
+
+    /** Names the method or transaction that holds the lock of a durable object, for messages. */
+    @Internal
+    public String runningCall() {
+        return String.valueOf(holder != null ? holder : lastCall);
+    }
+
     // ---- rejecting changes
 
     /**
@@ -456,7 +582,7 @@ public final class InstanceLock extends ReentrantLock {
             refusal = null;
             return;
         }
-        if (!acquireOutsideCall(/* breaksDeadlock= */ true, () -> false)) {
+        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
             throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
                     + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
         }

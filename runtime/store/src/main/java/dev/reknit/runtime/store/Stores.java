@@ -560,13 +560,14 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Adds a task that precedes all others when the stores close or the JVM exits.
+     * Adds a task that precedes all others when the stores close or the JVM exits. Idle objects are saved meanwhile.
      *
      * @hidden Internal; not part of the API.
      */
     public synchronized void drainFirst(Runnable task) {
-        beforeClosing.add(0, task);
-        atEnd.add(0, task);
+        List<Runnable> first = List.of(closings::saveEarly, task);
+        beforeClosing.addAll(0, first);
+        atEnd.addAll(0, first);
     }
 
     /**

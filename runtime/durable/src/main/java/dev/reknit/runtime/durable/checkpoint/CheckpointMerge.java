@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.SnapshotOutput;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,12 @@ final class CheckpointMerge {
 
     /** The total size of the increments, relative to the full checkpoint, at which a merge is due. */
     private static final double MAX_SHARE = 0.5;
+
+    /** The wait for a running call. If that is too short, the next checkpoint merges again. */
+    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** That wait while the writer has nothing else to do. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ObjectContext object;
     private final StoreContext store;
@@ -71,7 +78,8 @@ final class CheckpointMerge {
         }
         CheckpointHeader header = newest.header().asFull();
         merge.keep(header.root()); // Keeps all that is reachable from the durable object.
-        if (!object.lock().awaitUnless(store::isDraining)) {
+        if (!store.writer()
+                .tryLockWhileIdle(object.lock(), MIN_WAIT_NANOS, store.isStopping() ? MIN_WAIT_NANOS : MAX_WAIT_NANOS)) {
             return null;
         }
         forgetUnreachableAndUnlock();

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.FaultToleranceException;
-import dev.reknit.LockTimeoutException;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.CheckpointStatus;
@@ -13,6 +12,7 @@ import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.commit.Takeovers;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
+import dev.reknit.runtime.durable.context.ObjectTask;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.event.CheckpointEvent;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A task is used once. Its steps pass their results on in fields:
  *
  * <ol>
- *   <li>{@link #run} takes the object's lock, unless nothing has changed.
+ *   <li>{@link #tryRun} takes the object's lock, unless nothing has changed or a call keeps it.
  *   <li>{@link #encodeAndUnlock} takes the pending changes from the state, and encodes them. This step sets all the
  *       fields. For a small keyed object, it may append the changes to the journal instead, and no file follows.
  *   <li>{@link #writeFile} writes the file.
@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure, {@link #restoreChanges} makes the taken changes pending again.
  *
  * <p>Three reasons alter the steps. {@code ASKED} waits until the result is durable. {@code RELEASED} and
- * {@code SHUTDOWN} are final, so they complete the search for writes by reflection at any cost. {@code SHUTDOWN} waits
- * only briefly for the lock, and starts no background work.
+ * {@code SHUTDOWN} are final, so they complete the search for writes by reflection at any cost. {@code SHUTDOWN} starts
+ * no background work.
  */
-final class CheckpointTask {
+final class CheckpointTask implements ObjectTask {
     /**
      * The number of unmerged increments at which the object itself is written as a full checkpoint. Only reached if
      * merging keeps failing.
@@ -57,6 +57,9 @@ final class CheckpointTask {
 
     /** The maximum number of attempts to encode a state whose collections another thread is changing. */
     private static final int MAX_ATTEMPTS = 5;
+
+    /** The wait for a running call while the writer has nothing else to do. */
+    private static final long IDLE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CallJournal journal;
     private final Triggers triggers;
@@ -131,21 +134,28 @@ final class CheckpointTask {
      * Writes the checkpoint. If writing fails, the earlier checkpoints stay intact, and the next checkpoint includes
      * the unwritten changes.
      *
+     * @return false if a running call has prevented the checkpoint
      * @throws IllegalStateException if the object was not recovered, so that a checkpoint would replace its stored
      *     state
      * @throws StateCaptureException if a part cannot be saved
      * @throws dev.reknit.runtime.store.StoreException if the file cannot be written
      */
-    void run() {
+    @Override
+    public boolean tryRun() {
         if (!object.isReady()) {
             throw notReady();
         }
-        if (!evenIfUnchanged && isKnownToBeUnchanged()) {
-            return;
+        if (seemsUnchanged()) {
+            if (!store.writer().isBetweenCalls(object.lock())) {
+                return false;
+            }
+            if (seemsUnchanged() && !unsaved.auditFindsChanges(isFinalCheckpoint())) { // Finds writes by reflection.
+                return true;
+            }
         }
         long start = clock.nanoTime();
-        if (!acquireLock()) {
-            throw lockTimeout();
+        if (!store.writer().tryLockWhileIdle(object.lock(), /* minNanos= */ 0, store.isStopping() ? 0 : IDLE_WAIT_NANOS)) {
+            return false;
         }
         if (!object.isReady()) { // The call that held the lock may have closed the object.
             object.lock().unlock();
@@ -161,44 +171,24 @@ final class CheckpointTask {
         } catch (ConcurrentModificationException busy) {
             restoreChanges();
             object.measures().putBack(changeCount);
-            retry(busy);
+            return retry(busy);
         } catch (Throwable failure) {
             restoreChanges();
             object.measures().failed(changeCount);
             store.failed(object, failure);
             throw failure;
         }
+        return true;
     }
 
-    /** The cheap tests come first. The audit compares parts, to find writes by reflection. */
-    private boolean isKnownToBeUnchanged() {
-        return object.measures().changes() == 0
-                && !unsaved.mayHaveChanged()
-                && !unsaved.auditFindsChanges(isFinalCheckpoint());
+    /** Returns whether no file is needed, unless reflection has changed the object. Needs no lock. */
+    boolean seemsUnchanged() {
+        return !evenIfUnchanged && object.measures().changes() == 0 && !unsaved.mayHaveChanged();
     }
 
     /** Returns whether the checkpoint is the last one before a shutdown, or before the object is released. */
     private boolean isFinalCheckpoint() {
         return reason == CheckpointReason.SHUTDOWN || reason == CheckpointReason.RELEASED;
-    }
-
-    /**
-     * Acquires the object's lock, and returns false on timeout. At shutdown the wait is limited to a few seconds: a
-     * running call may itself be waiting for the exit, as after {@code System.exit}. During a close, that limit
-     * applies to every checkpoint, since the final ones queue behind it.
-     */
-    private boolean acquireLock() {
-        if (reason != CheckpointReason.SHUTDOWN) {
-            boolean isLocked = object.lock().awaitUnless(store::isDraining);
-            if (isLocked || !store.isDraining()) {
-                return isLocked;
-            }
-        }
-        try {
-            return object.lock().tryLock(CallStillRunningException.WAIT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException impossible) {
-            throw new AssertionError("the thread that writes checkpoints was interrupted", impossible);
-        }
     }
 
     // ---- while calls wait
@@ -428,12 +418,11 @@ final class CheckpointTask {
      * Handles an encoding that failed because another thread changed a collection without the lock. That thread may
      * have finished by now, so a retry can succeed.
      */
-    private void retry(ConcurrentModificationException busy) {
+    private boolean retry(ConcurrentModificationException busy) {
         if (attempt < MAX_ATTEMPTS) {
             CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged);
             next.attempt = attempt + 1;
-            next.run();
-            return;
+            return next.tryRun();
         }
         StateCaptureException failure = new StateCaptureException(
                 "No checkpoint of " + object
@@ -448,42 +437,16 @@ final class CheckpointTask {
         throw failure;
     }
 
-    /**
-     * Leaves the changes for the next checkpoint. At shutdown a running call may never end, in which case no further
-     * checkpoint is written.
-     */
+    /** Leaves the changes for the next checkpoint. If a call is running, its end does that. */
     private void restoreChanges() {
         ChangedParts parts = takenChanges;
-        if (parts == null) {
-            return;
+        if (parts != null) {
+            List<Object> written =
+                    encoded == null ? List.of() : encoded.encoding().written();
+            if (!object.lock().atEndOfCall(() -> unsaved.fileFailed(parts, written))) {
+                changeCount = Math.max(1, changeCount); // Until then, the object must not seem unchanged.
+            }
         }
-        if (reason != CheckpointReason.SHUTDOWN) {
-            object.lock().lock();
-        } else if (!acquireLock()) {
-            object.storeClosed();
-            return;
-        }
-        try {
-            unsaved.fileFailed(
-                    parts, encoded == null ? List.of() : encoded.encoding().written());
-        } finally {
-            object.lock().unlock();
-        }
-    }
-
-    /**
-     * Returns the exception for a lock timeout. Only a timeout at shutdown is logged; otherwise the requester receives
-     * the exception, or a trigger tries again.
-     */
-    private RuntimeException lockTimeout() {
-        if (reason != CheckpointReason.SHUTDOWN && !store.isDraining()) {
-            return new LockTimeoutException("No checkpoint of " + object
-                    + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
-                    + " checkpoint in it; if it needs the time, raise its lockTimeout");
-        }
-        IllegalStateException busy = new CallStillRunningException(object);
-        store.failed(object, busy);
-        return busy;
     }
 
     private IllegalStateException notReady() {

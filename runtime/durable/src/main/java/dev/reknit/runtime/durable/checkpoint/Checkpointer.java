@@ -10,6 +10,7 @@ import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.Reference;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,37 +168,41 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         if (object.lock().residence() instanceof CheckpointRequests shared) {
             return shared.request(reason, evenIfUnchanged); // In a shared store, the row must be locked first.
         }
-        CompletableFuture<@Nullable Void> written =
-                object.store().writer().submit(object, task(self, reason, evenIfUnchanged));
+        CompletableFuture<@Nullable Void> written = object.store()
+                .writer()
+                .submit(object, new CheckpointRequest(object, self, reason, () -> task(reason, evenIfUnchanged)));
         requested = written;
         return written;
     }
 
-    /** Writes a checkpoint of the changes immediately. Called from within a task of the checkpoint writer. */
-    public void writeNow(Object self, CheckpointReason reason) {
-        writeNow(self, reason, /* evenIfUnchanged= */ false);
+    /**
+     * Writes a checkpoint of the changes immediately, and returns false if a running call prevents that. Called from
+     * within a task of the checkpoint writer.
+     */
+    public boolean writeNow(Object self, CheckpointReason reason) {
+        return writeNow(self, reason, /* evenIfUnchanged= */ false);
     }
 
     /** As {@link #writeNow(Object, CheckpointReason)}; with {@code evenIfUnchanged}, also if nothing has changed. */
-    public void writeNow(Object self, CheckpointReason reason, boolean evenIfUnchanged) {
-        object.store().writer().run(object, task(self, reason, evenIfUnchanged));
+    public boolean writeNow(Object self, CheckpointReason reason, boolean evenIfUnchanged) {
+        boolean isWritten = object.store().writer().run(object, task(reason, evenIfUnchanged));
+        Reference.reachabilityFence(self);
+        return isWritten;
     }
 
-    private Runnable task(Object self, CheckpointReason reason, boolean evenIfUnchanged) {
-        return () -> {
-            new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged).run();
-            Reference.reachabilityFence(self);
-        };
+    private CheckpointTask task(CheckpointReason reason, boolean evenIfUnchanged) {
+        return new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged);
     }
 
     /**
-     * Returns whether the last requested checkpoint is still pending, so that a caller can wait for it. Always false on
+     * Returns whether a requested checkpoint is still pending, so that a caller can wait for it. Always false on
      * the checkpoint writer, which cannot wait for its own task.
      */
     @Override
     public boolean isRequested() {
         CompletableFuture<?> last = requested;
-        return last != null && !last.isDone() && !object.store().writer().isThisThread();
+        CheckpointWriter writer = object.store().writer();
+        return last != null && (!last.isDone() || writer.isPostponed(object)) && !writer.isThisThread();
     }
 
     // ---- releasing the object from memory
@@ -287,19 +292,29 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         if (tryLogNow()) {
             return;
         }
-        try {
-            CheckpointWriter.join(request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false));
+        if (saveUnlessBusy()) {
             pin.saved();
-        } catch (FaultToleranceException | IllegalStateException unsaved) {
-            if (hasCancelledComparisons) {
-                pin.partWatched(); // Schedules them again.
-            }
+        } else if (hasCancelledComparisons) {
+            pin.partWatched(); // Schedules them again.
         }
     }
 
-    /** If a checkpoint was requested, the lock may be held by its task, and not by a call. */
+    /** The thread works for another object, so it does not wait for a call that begins meanwhile. */
+    private boolean saveUnlessBusy() {
+        Object self = object.object();
+        AtomicBoolean isSaved = new AtomicBoolean();
+        try {
+            CheckpointWriter.join(object.store()
+                    .writer()
+                    .submit(() -> isSaved.set(self == null || writeNow(self, CheckpointReason.RELEASED))));
+        } catch (FaultToleranceException | IllegalStateException reported) {
+            return false;
+        }
+        return isSaved.get();
+    }
+
     private boolean isCallRunning() {
-        return object.lock().isLocked() && !isRequested();
+        return object.lock().isLocked() && !object.store().writer().holds(object.lock());
     }
 
     /** Cancels all timers, and unpins the object, which is not saved from now on. */

@@ -186,7 +186,9 @@ final class UnsavedPin {
         return object.store().writer().submit(() -> {
             Clock clock = object.store().environment().clock();
             long start = clock.nanoTime();
-            boolean isComplete = journal.betweenCalls(this::compareWatched) && compareEvicted();
+            boolean isComplete = object.store().writer().isBetweenCalls(object.lock())
+                    && journal.betweenCalls(this::compareWatched)
+                    && compareEvicted();
             if (isComplete) {
                 comparisonNanos = clock.nanoTime() - start;
             } else {

@@ -8,6 +8,7 @@ import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.UnitRecord;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the journal position up to which a compaction may replace records. It must precede every record whose outcome
@@ -19,12 +20,25 @@ final class CompactionPoint {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private CompactionPoint() {}
+    private final DurableStore store;
+
+    /** The last object whose call has not ended in time; null if there is none. */
+    private @Nullable DurableObject busy;
+
+    CompactionPoint(DurableStore store) {
+        this.store = store;
+    }
+
+    /** Returns the object whose call has made {@link #choose} return 0 or an early position; null if there is none. */
+    @Nullable
+    DurableObject busy() {
+        return busy;
+    }
 
     /** Returns a durable position up to which no record can still be committed or cancelled; 0 if there is none. */
-    static long choose(DurableStore store) {
+    long choose() {
         long position = store.settled() - 1; // The last position up to which the index is complete.
-        store.durables().forEach(CompactionPoint::checkpointIfCostly);
+        store.durables().forEach(this::checkpointIfCostly);
         position = Math.max(position, store.storage().first() - 1);
         for (DurableObject each : store.durables()) {
             // A logged command can still be cancelled by the rollback of an enclosing call.
@@ -34,7 +48,7 @@ final class CompactionPoint {
             LoggedObject logged = store.index().find(each.log().number());
             // Stay before the changes of an atomic call that may still commit.
             long undecided = logged == null ? 0 : logged.undecidedUpTo(position);
-            if (undecided != 0 && !awaitSettled(each)) {
+            if (undecided != 0 && !isSettledSoon(each)) {
                 position = undecided - 1;
             }
         }
@@ -51,13 +65,13 @@ final class CompactionPoint {
      * Writes a checkpoint of an object that is costly to compact. Only a live object can turn its commands into a
      * state, and it writes large changes more cheaply than compaction does.
      */
-    private static void checkpointIfCostly(DurableObject durable) {
+    private void checkpointIfCostly(DurableObject durable) {
         Object self = durable.object();
 
         if (self != null
                 && durable.calls().isCostlyToCompact()
                 && durable.context().saves()
-                && awaitSettled(durable)) {
+                && isSettledSoon(durable)) {
             try {
                 durable.checkpointer().writeNow(self, CheckpointReason.LOG_SIZE);
             } catch (FaultToleranceException | IllegalStateException reported) {
@@ -66,14 +80,27 @@ final class CompactionPoint {
         }
     }
 
+    /** As {@link #awaitSettled}, where compaction can do without. Only one long call is awaited in vain. */
+    private boolean isSettledSoon(DurableObject durable) {
+        if (busy == null) {
+            return awaitSettled(durable);
+        }
+        boolean isLocked = durable.lock().tryLockAhead();
+        if (isLocked) {
+            durable.lock().unlock();
+        }
+        return isLocked && awaitSettled(durable);
+    }
+
     /** Waits until no call is running on an object, and no enclosing call can roll back its changes. */
-    private static boolean awaitSettled(DurableObject durable) {
+    private boolean awaitSettled(DurableObject durable) {
         for (int i = 0; i < ATTEMPTS; i++) {
             if (durable.calls().betweenCalls(durable.context()::isSettled)) {
                 return true;
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+        busy = durable;
         return false;
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
 import dev.reknit.runtime.durable.pack.Pack;
@@ -314,7 +315,13 @@ public final class Compactor implements StoreExtension {
      * unloaded objects move into the pack.
      */
     public void compact(int maxFileOwners) {
-        runCompaction(maxFileOwners, /* isFull= */ false);
+        CompactionPoint point = new CompactionPoint(store);
+        DurableObject busy = runCompaction(point, maxFileOwners, /* isFull= */ false) ? null : point.busy();
+        if (busy != null && !store.writer().isPostponed(busy.context())) {
+            // Waits like a checkpoint, so that a call which hangs is reported.
+            var unused =
+                    store.writer().submit(busy.context(), () -> store.writer().isBetweenCalls(busy.lock()));
+        }
     }
 
     /** As {@link #compactFully}, for a tool that has not {@linkplain #start started} automatic compactions. */
@@ -341,9 +348,12 @@ public final class Compactor implements StoreExtension {
             // Append a record, so that the compaction has a new position even if nothing was written since the last
             // compaction.
             long unused = store.contents().leases().current().announce(store.storage());
-            if (!runCompaction(Compaction.MAX_FILE_OWNERS, /* isFull= */ true)) {
-                throw new IllegalStateException(
-                        "Store " + store + " was not compacted, because calls did not end in time. Try again");
+            CompactionPoint point = new CompactionPoint(store);
+            if (!runCompaction(point, Compaction.MAX_FILE_OWNERS, /* isFull= */ true)) {
+                DurableObject busy = point.busy();
+                String call = busy == null ? "" : ": " + busy.lock().runningCall() + " on " + busy;
+                throw new IllegalStateException("Store " + store
+                        + " was not compacted, because calls did not end in time" + call + ". Try again");
             }
         }));
         return Math.max(0, before - bytes());
@@ -362,7 +372,7 @@ public final class Compactor implements StoreExtension {
      * Runs one compaction, and returns whether it has written a pack. {@code isFull} means that
      * {@link #compactFully} has asked for it, so all packs are merged.
      */
-    private boolean runCompaction(int maxFileOwners, boolean isFull) {
+    private boolean runCompaction(CompactionPoint point, int maxFileOwners, boolean isFull) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.storage().failure() != null) {
             return false;
@@ -372,7 +382,7 @@ public final class Compactor implements StoreExtension {
         try {
             store.finishDeletions();
             cleanUp();
-            long position = CompactionPoint.choose(store);
+            long position = point.choose();
             if (position > store.contents().leases().current().position()) {
                 Compaction compaction = new Compaction(store, direct, position);
                 Packs written = compaction.write(maxFileOwners, mergesAll);

@@ -1,31 +1,50 @@
 package dev.reknit.runtime.durable.context;
 
+import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.time.Daemons;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The single thread that writes the checkpoints of a store, so that calls neither wait for them nor interrupt them. The
  * thread exits when it is idle.
+ *
+ * <p>The thread serves all objects, so it does not wait for a call while another task is queued. An {@link ObjectTask} that meets one is {@linkplain
+ * PostponedTasks postponed}, and runs before the other queued tasks once that call has ended.
  */
 public final class CheckpointWriter {
     private static final long DEADLOCK_CHECK_MILLIS = 250;
+    private static final String REMEDY =
+            "call Checkpoints after you have released that lock, or use Checkpoints.request";
+
+    /** The longest wait of {@link #isBetweenCalls}. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Executor executor;
+    private final PostponedTasks postponed = new PostponedTasks();
+    private final Queue<Submitted> resumed = new ConcurrentLinkedQueue<>();
+
+    /** The number of tasks that wait for the thread. */
+    private final AtomicInteger queued = new AtomicInteger();
 
     /** The thread that is running a task; null between tasks. */
     private volatile @Nullable Thread thread;
@@ -47,44 +66,75 @@ public final class CheckpointWriter {
         executor = serial;
     }
 
-    /**
-     * As {@link CompletableFuture#runAsync}, but the future also completes if the task fails for lack of heap. A
-     * temporary writer provides that future.
-     */
-    public static CompletableFuture<@Nullable Void> runAsync(Runnable task, Executor executor) {
-        return new CheckpointWriter(executor).submit(task);
-    }
-
     /** Queues a task behind the earlier ones. */
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
-        Submitted submitted = new Submitted(task);
+        return submit(
+                /* object= */ null, () -> {
+                    task.run();
+                    return true;
+                });
+    }
+
+    /** Queues a task that is postponed while a call runs on its object. The object is null if that cannot happen. */
+    public CompletableFuture<@Nullable Void> submit(@Nullable ObjectContext object, ObjectTask task) {
+        Submitted submitted = new Submitted(object, task);
+        queued.incrementAndGet();
         try {
-            executor.execute(Daemons.supervised(() -> {
-                thread = Thread.currentThread();
-                submitted.run();
-                thread = null;
-            }));
+            execute(submitted::run, executor);
         } catch (RejectedExecutionException closed) {
             submitted.run(); // The task detects that the object's store is closed, and reports that.
         }
         return submitted;
     }
 
-    /** Queues a task that writes a checkpoint of an object, unless the object is closed by then. */
-    public CompletableFuture<@Nullable Void> submit(ObjectContext object, Runnable checkpoint) {
-        return submit(() -> run(object, checkpoint));
+    private void execute(Runnable task, Executor on) {
+        on.execute(Daemons.supervised(() -> {
+            thread = Thread.currentThread();
+            for (Submitted each = resumed.poll(); each != null; each = resumed.poll()) {
+                Daemons.supervised(each::run).run();
+            }
+            task.run();
+            thread = null;
+        }));
     }
 
-    /** Runs a checkpoint task directly, within another task. */
-    public void run(ObjectContext object, Runnable checkpoint) {
+    /** Runs a checkpoint of an object directly, within another task. Returns false if it has met a running call. */
+    public boolean run(ObjectContext object, ObjectTask checkpoint) {
         Writing now = new Writing(object, new CompletableFuture<>());
         writing = now;
         try {
-            checkpoint.run();
+            return checkpoint.tryRun();
         } finally {
             writing = null;
             now.end().complete(null);
         }
+    }
+
+    /** Returns whether a task waits for the end of a call on an object. */
+    public boolean isPostponed(ObjectContext object) {
+        return postponed.has(object);
+    }
+
+    /** Acquires a lock within a task. Waits for a call beyond {@code minNanos} only while no other task is queued. */
+    public boolean tryLockWhileIdle(InstanceLock lock, long minNanos, long maxNanos) {
+        long began = System.nanoTime();
+        // The threads of another executor also serve other writers, whose tasks are not counted here.
+        long idleNanos = executor instanceof ThreadPoolExecutor ? maxNanos : Math.min(maxNanos, PAUSE_NANOS);
+        while (!lock.tryLockAhead()) {
+            if (System.nanoTime() - began >= (queued.get() > 0 ? minNanos : idleNanos)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the running call, if any, has ended after a short {@link #tryLockWhileIdle wait}. */
+    public boolean isBetweenCalls(InstanceLock lock) {
+        boolean isLocked = tryLockWhileIdle(lock, /* minNanos= */ 0, PAUSE_NANOS);
+        if (isLocked) {
+            lock.unlock();
+        }
+        return isLocked;
     }
 
     /**
@@ -96,13 +146,19 @@ public final class CheckpointWriter {
     public void awaitClosedObjects() {
         Writing now = writing;
         if (now != null && now.of().state() == ObjectState.CLOSED && !isThisThread()) {
-            awaitEnd(now.end());
+            awaitEnd(now.end(), () -> thread);
         }
     }
 
     /** Returns whether the current thread is the writer, as it is in a listener. */
     public boolean isThisThread() {
         return thread == Thread.currentThread();
+    }
+
+    /** Returns whether a lock is held by a task of this writer. */
+    public boolean holds(InstanceLock lock) {
+        Thread owner = lock.owner();
+        return owner != null && owner == thread;
     }
 
     /**
@@ -148,15 +204,19 @@ public final class CheckpointWriter {
         }
     }
 
-    private void awaitEnd(CompletableFuture<?> task) {
+    private static void awaitEnd(CompletableFuture<?> task, Supplier<@Nullable Thread> awaited) {
         boolean interrupted = false;
         // Registers the wait, so that check() can detect a deadlock, and throw with the given advice.
-        try (Waiter waiter = Waiter.begin(() -> task.isDone() ? null : thread, () -> "waits for a store")) {
+        try (Waiter waiter = Waiter.begin(() -> task.isDone() ? null : awaited.get(), () -> "waits for a store")) {
             while (!task.isDone()) {
                 try {
                     var unused = task.get(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException late) {
-                    waiter.check("call Checkpoints after you have released that lock, or use Checkpoints.request");
+                    if (awaited.get() == Thread.currentThread()) {
+                        throw new CheckpointDeadlockException(
+                                "This thread waits for an object that it has locked. This is a deadlock; " + REMEDY);
+                    }
+                    waiter.check(REMEDY);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 } catch (ExecutionException | CancellationException ended) {
@@ -178,33 +238,37 @@ public final class CheckpointWriter {
     }
 
     /** A queued task and its future. {@link CheckpointWriter#await} recognizes it, to wait with deadlock detection. */
-    private final class Submitted extends CompletableFuture<@Nullable Void> {
+    private final class Submitted extends CompletableFuture<@Nullable Void> implements PostponedTasks.Task {
         /**
          * Cleared before the future completes, because a caller may then wait for the task's object to be collected.
          */
-        private final AtomicReference<@Nullable Runnable> task;
+        private final AtomicReference<@Nullable ObjectTask> task;
+
+        private volatile @Nullable ObjectContext object;
+        private volatile boolean isPostponed;
 
         /** What the task has thrown; kept for a repeated {@link #run}. */
         private @Nullable Throwable failure;
 
-        Submitted(Runnable task) {
+        Submitted(@Nullable ObjectContext object, ObjectTask task) {
+            this.object = object;
             this.task = new AtomicReference<>(task);
         }
 
         /**
-         * Runs the task at most once, and completes the future. Completing it needs heap, and may fail; {@link
-         * Daemons#supervised} then calls this method again, which repeats only that step.
+         * Runs the task, and completes the future unless the task is postponed. Completing it needs heap, and may
+         * fail; {@link Daemons#supervised} then calls this method again, which repeats only that step.
          */
         void run() {
             try {
-                if (isCancelled()) {
-                    task.set(null);
-                } else if (task.get() != null) {
-                    Objects.requireNonNull(task.getAndSet(null)).run();
+                if (task.get() != null && !finishesOrPostpones()) {
+                    return;
                 }
             } catch (Throwable thrown) {
                 failure = thrown;
             }
+            task.set(null);
+            object = null;
             if (failure == null) {
                 complete(null);
             } else {
@@ -212,8 +276,45 @@ public final class CheckpointWriter {
             }
         }
 
+        private boolean finishesOrPostpones() {
+            queued.decrementAndGet();
+            if (isCancelled() || Objects.requireNonNull(task.get()).tryRun()) {
+                return true;
+            }
+            synchronized (this) {
+                isPostponed = true;
+            }
+            postponed.add(Objects.requireNonNull(object), this);
+            return false;
+        }
+
+        @Override
+        public boolean isOverdue() {
+            ObjectTask waiting = task.get();
+            return waiting == null || isCancelled() || waiting.isOverdue();
+        }
+
+        @Override
+        public void resume() {
+            synchronized (this) { // The writer may run the task at once, and postpone it again.
+                if (isPostponed) { // Otherwise an earlier attempt has failed after this step.
+                    resumed.add(this);
+                    isPostponed = false;
+                    queued.incrementAndGet();
+                }
+            }
+            try {
+                execute(() -> {}, executor);
+            } catch (RejectedExecutionException closed) {
+                execute(() -> {}, IoThread.executor());
+            }
+        }
+
         void await() {
-            awaitEnd(this);
+            awaitEnd(this, () -> {
+                ObjectContext busy = object;
+                return isPostponed && busy != null ? busy.lock().owner() : thread;
+            });
         }
     }
 }

@@ -42,6 +42,9 @@ public final class StoreContext {
      */
     private volatile boolean exiting = ExitHook.isExiting();
 
+    /** The value of {@link System#nanoTime} until which a stop waits for running calls; null unless one is waiting. */
+    private volatile @Nullable Long stopDeadline;
+
     private volatile boolean draining;
     private volatile boolean closed;
 
@@ -134,9 +137,22 @@ public final class StoreContext {
         exiting = true;
     }
 
+    public void setStopDeadline(@Nullable Long nanos) {
+        stopDeadline = nanos;
+    }
+
+    public boolean isPastStopDeadline() {
+        Long deadline = stopDeadline;
+        return deadline != null && System.nanoTime() - deadline >= 0;
+    }
+
     /** Returns whether a close has begun, and waits for the checkpoint writer. Stays true afterwards. */
     public boolean isDraining() {
         return draining;
+    }
+
+    public boolean isStopping() {
+        return draining || exiting;
     }
 
     public void markDraining() {

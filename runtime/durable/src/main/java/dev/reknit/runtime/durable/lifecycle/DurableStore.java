@@ -123,7 +123,7 @@ public final class DurableStore {
     /** The checkpoints since the journal was last pruned. Confined to the checkpoint writer. */
     private int unprunedCheckpoints;
 
-    /** Set from {@link #drain} until {@link #close}. */
+    /** Set from {@link #beginDrain} until {@link #close}. */
     @GuardedBy("this")
     private @Nullable FinalSaves draining;
 
@@ -565,14 +565,34 @@ public final class DurableStore {
     // ---- shutdown
 
     /**
-     * Checkpoints the changed objects when the JVM exits. The objects stay open, since calls may continue until the
-     * process exits.
+     * Checkpoints the changed objects of some stores when the JVM exits. The objects stay open, since calls may continue
+     * until the process exits.
      */
-    public synchronized void end() {
+    public static void end(List<DurableStore> stores) {
+        GracePeriod grace = new GracePeriod();
+        List<FinalSaves> begun =
+                stores.stream().map(each -> each.beginEnd(grace)).toList();
+        for (int i = 0; i < stores.size(); i++) {
+            stores.get(i).end(begun.get(i));
+        }
+    }
+
+    private synchronized FinalSaves beginEnd(GracePeriod grace) {
+        FinalSaves saves = new FinalSaves(context, grace);
         if (!isClosed()) {
             context.extensions().forEach(StoreExtension::stopping);
             context.markEnding();
-            new FinalSaves().saveChanged(durables());
+            saves.begin(durables());
+        }
+        return saves;
+    }
+
+    private synchronized void end(FinalSaves saves) {
+        if (!isClosed()) {
+            saves.finish();
+            if (draining == null) {
+                context.setStopDeadline(null); // No thread waits for the checkpoints of later changes.
+            }
             try {
                 endRun(Durability.SYNC); // This also makes all earlier records durable.
             } catch (StoreFailedException reported) {
@@ -582,18 +602,22 @@ public final class DurableStore {
         }
     }
 
-    /**
-     * Begins a close: checkpoints the changed objects, and lets the running calls end. Objects can still be loaded and
-     * changed meanwhile.
-     */
-    public synchronized void drain(GracePeriod grace) {
+    /** Begins a close: requests checkpoints of the changed objects. Objects can still be loaded and changed. */
+    public synchronized void beginDrain(GracePeriod grace) {
         if (draining == null && !isClosed()) {
-            FinalSaves saves = new FinalSaves();
+            FinalSaves saves = new FinalSaves(context, grace);
             draining = saves;
             context.markDraining();
             context.extensions().forEach(StoreExtension::stopping);
-            saves.saveChanged(durables());
-            saves.awaitWork(durables(), grace);
+            saves.begin(durables());
+        }
+    }
+
+    /** As {@link #beginDrain}, and waits for the checkpoints and the running calls. */
+    public synchronized void drain(GracePeriod grace) {
+        beginDrain(grace);
+        if (draining != null) {
+            draining.drain(this::durables);
         }
     }
 

@@ -3,20 +3,21 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.runtime.durable.checkpoint.CallStillRunningException;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import java.util.ArrayList;
+import dev.reknit.runtime.durable.context.StoreContext;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the objects of a store that stops while other threads use them. The exit of the JVM only runs {@link
- * #saveChanged}. A close also {@linkplain #awaitWork awaits} the running calls, stops admitting objects, and ends with
- * {@link #close}. Not thread-safe.
+ * Saves the objects of a store that stops while other threads use them. All stores {@link #begin} before any waits, so
+ * that a hanging call delays no idle object. The exit of the JVM then only runs {@link #finish}. A close also {@linkplain
+ * #drain awaits} the running calls, stops admitting objects, and ends with {@link #close}. Not thread-safe.
  */
 final class FinalSaves {
     /** How often an object is checkpointed while other threads keep changing it. */
@@ -25,29 +26,45 @@ final class FinalSaves {
     /** The last checkpoint of each object. */
     private final Map<DurableObject, CompletableFuture<Ending>> requested = new HashMap<>();
 
-    /** The objects whose calls have outlasted one grace period, and get no second one. */
-    private final Set<DurableObject> overdue = new HashSet<>();
+    private final StoreContext store;
+    private final GracePeriod grace;
+
+    /** The objects of the current round of checkpoints. */
+    private List<DurableObject> round = List.of();
+
+    private boolean isDrained;
 
     private record Ending(long changesBefore, @Nullable Throwable failure) {}
 
-    void saveChanged(List<DurableObject> objects) {
-        List<DurableObject> changed = objects;
-        for (int round = 0; round < MAX_ROUNDS && !changed.isEmpty(); round++) {
-            changed = saveRound(changed);
-        }
+    FinalSaves(StoreContext store, GracePeriod grace) {
+        this.store = store;
+        this.grace = grace;
     }
 
-    /** Checkpoints the changed objects, and returns those that other threads have changed again meanwhile. */
-    private List<DurableObject> saveRound(List<DurableObject> objects) {
-        List<DurableObject> ready =
-                objects.stream().filter(each -> each.context().isReady()).toList();
-        for (DurableObject each : ready) {
+    /** Requests the checkpoints of the changed objects, without waiting. */
+    void begin(List<DurableObject> objects) {
+        objects.forEach(each -> grace.begin(each.context()));
+        request(objects);
+    }
+
+    private void request(List<DurableObject> objects) {
+        store.setStopDeadline(grace.end());
+        round = objects.stream().filter(each -> each.context().isReady()).toList();
+        for (DurableObject each : round) {
             long changes = each.context().measures().changes();
             var written = each.checkpointer().request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false);
             requested.put(each, written.handle((done, failure) -> new Ending(changes, failure)));
         }
-        requested.values().forEach(CompletableFuture::join);
-        return ready.stream().filter(this::needsSave).toList();
+    }
+
+    /** Waits for the checkpoints, and repeats them for the objects that other threads have changed again meanwhile. */
+    void finish() {
+        for (int rounds = 1; !round.isEmpty(); rounds++) {
+            requested.values().forEach(CompletableFuture::join);
+            request(round.stream()
+                    .filter(rounds < MAX_ROUNDS ? this::needsSave : any -> false)
+                    .toList());
+        }
     }
 
     /** A failure was reported, and would only recur, unless its cause is a call that has ended since. */
@@ -62,28 +79,26 @@ final class FinalSaves {
         return last == null || (last.join().failure == null && changes > 0);
     }
 
-    void awaitWork(List<DurableObject> objects, GracePeriod grace) {
-        objects.stream().filter(each -> !grace.awaitWork(each.context())).forEach(overdue::add);
+    /** Finishes the checkpoints, and lets the running calls and deliveries end. Only the first call has an effect. */
+    void drain(Supplier<List<DurableObject>> objects) {
+        if (!isDrained) {
+            isDrained = true;
+            finish();
+            objects.get().forEach(each -> grace.awaitWork(each.context()));
+        }
     }
 
     /** Rejects further changes, saves the changes that were made until then, and closes the objects. */
     void close(List<DurableObject> objects) {
-        GracePeriod grace = new GracePeriod();
-        List<ObjectContext> fenced = new ArrayList<>();
-        for (DurableObject each : objects) {
-            Runnable fence = () -> {
-                if (each.context().saves()) {
-                    each.context().fenceForClosedStore();
-                    fenced.add(each.context());
-                }
-            };
-            if (overdue.contains(each)) {
-                fence.run();
-            } else {
-                grace.afterCall(each.context(), fence);
+        Queue<ObjectContext> fenced = new ConcurrentLinkedQueue<>();
+        grace.afterCalls(objects, DurableObject::context, each -> {
+            if (each.context().saves()) {
+                each.context().fenceForClosedStore();
+                fenced.add(each.context());
             }
-        }
-        saveChanged(objects.stream().filter(this::needsSave).toList());
+        });
+        request(objects.stream().filter(this::needsSave).toList());
+        finish();
         objects.forEach(DurableObject::close);
         fenced.forEach(FinalSaves::allowChangesInMemory);
     }

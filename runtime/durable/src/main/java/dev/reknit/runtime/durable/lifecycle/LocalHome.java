@@ -108,6 +108,11 @@ public final class LocalHome extends StoreHome {
     }
 
     @Override
+    public void beginDrain(GracePeriod grace) {
+        store.beginDrain(grace);
+    }
+
+    @Override
     public void drain(GracePeriod grace) {
         store.drain(grace);
     }

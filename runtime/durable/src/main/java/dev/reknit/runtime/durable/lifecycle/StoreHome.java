@@ -21,6 +21,9 @@ public abstract class StoreHome implements ObjectHome {
     /** Notes that the application has released an object. */
     public void released(Identity identity) {}
 
+    /** Begins to save the objects, and notes their running calls. Does not wait for those. */
+    public abstract void beginDrain(GracePeriod grace);
+
     /** Lets the running calls end before {@link #close}. Objects can still be loaded and changed meanwhile. */
     public abstract void drain(GracePeriod grace);
 

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commands.CommandJournal;
 import dev.reknit.runtime.durable.commands.ReplayHazards;
 import dev.reknit.runtime.durable.commit.RedoJournal;
@@ -279,9 +280,19 @@ public final class Durables {
                     || Thread.holdsLock(homes)
                     || Activation.isActive()
                     || UndoLog.current() != null);
-            all.atEnd(() -> homes.openStores().forEach(DurableStore::end));
+            all.atEnd(() -> DurableStore.end(homes.openStores()));
+            closings.setEarlySave(this::saveUnlogged);
         }
         return all;
+    }
+
+    /** Requests checkpoints of the changes that exist only in memory. */
+    private void saveUnlogged() {
+        for (DurableObject each : all()) {
+            if (each.context().saves() && each.unsaved().pending().hasUnlogged()) {
+                var unused = each.checkpointer().request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false);
+            }
+        }
     }
 
     private void stopSweeps(String store) {

@@ -151,8 +151,9 @@ final class Homes implements OtherStores {
         GracePeriod grace = new GracePeriod();
         all().forEach((name, home) -> {
             stopLoads.accept(name);
-            home.drain(grace);
+            home.beginDrain(grace);
         });
+        all().values().forEach(home -> home.drain(grace));
     }
 
     void close() {

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a live object, and the objects that have shared transactions with it since (its <i>partners</i>), to an
@@ -44,11 +45,15 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class LiveRestore {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LOCK_WAIT_MILLIS = 50;
 
     private final DurableObject target;
     private final DurableStore store;
     private final Moment moment;
+
+    /** The time that {@link #lockKnown} has spent in vain. */
+    private long waitedNanos;
 
     /** The target, and the partners that have been found so far. */
     private final Map<Identity, Alive> known = new LinkedHashMap<>();
@@ -68,9 +73,13 @@ public final class LiveRestore {
                 new Alive(target, Objects.requireNonNull(target.context().front())));
     }
 
-    public RestorePoints.Restored run() {
+    /** Restores the objects; null if calls keep one of them busy, so that the writer should do other tasks first. */
+    public RestorePoints.@Nullable Restored run() {
         while (true) {
             List<DurableObject> locked = lockKnown();
+            if (locked == null) {
+                return null;
+            }
             try {
                 for (DurableObject each : locked) {
                     checkIsBeingSaved(each);
@@ -98,13 +107,13 @@ public final class LiveRestore {
 
     /**
      * Locks all known objects. Waits for a lock only while holding no other, since a transaction may lock the objects
-     * in any order.
+     * in any order. Returns null after a short time.
      */
-    private List<DurableObject> lockKnown() {
+    private @Nullable List<DurableObject> lockKnown() {
         List<DurableObject> order =
                 new ArrayList<>(known.values().stream().map(Alive::durable).toList());
-        long begun = System.nanoTime();
-        while (System.nanoTime() - begun < TIMEOUT_NANOS) {
+        long turnBegun = System.nanoTime();
+        while (System.nanoTime() - turnBegun < TURN_NANOS) {
             int taken = 0;
             while (taken < order.size() && tryLock(order.get(taken), taken == 0 ? LOCK_WAIT_MILLIS : 0)) {
                 taken++;
@@ -114,6 +123,10 @@ public final class LiveRestore {
             }
             order.subList(0, taken).forEach(each -> each.lock().unlock());
             Collections.rotate(order, -taken); // Wait for the busy object first next time.
+        }
+        waitedNanos += System.nanoTime() - turnBegun;
+        if (waitedNanos < TIMEOUT_NANOS) {
+            return null;
         }
         throw Timeline.refused(
                 target,

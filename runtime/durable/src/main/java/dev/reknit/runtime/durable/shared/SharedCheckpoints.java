@@ -1,16 +1,17 @@
 package dev.reknit.runtime.durable.shared;
 
+import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,13 @@ final class SharedCheckpoints {
     /** The object's state in memory. Its {@code durable()}, which writes the checkpoints, changes with each reload. */
     private final ObjectCopy copy;
 
-    private final Executor background;
+    private final BackgroundWork background;
 
     /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
     private final AtomicBoolean sizeCheckpointRequested = new AtomicBoolean();
 
-    SharedCheckpoints(SharedHome home, SharedObject shared, InstanceLock lock, ObjectCopy copy, Executor background) {
+    SharedCheckpoints(
+            SharedHome home, SharedObject shared, InstanceLock lock, ObjectCopy copy, BackgroundWork background) {
         this.home = home;
         this.shared = shared;
         this.lock = lock;
@@ -46,14 +48,20 @@ final class SharedCheckpoints {
         if (reason == CheckpointReason.ASKED && shared.isRetained() && UndoLog.current() == null) {
             // A retained object is one whose row this thread has locked. The thread keeps that lock while it waits for
             // the checkpoint, so no other thread could write it.
-            checkpoint(reason, evenIfUnchanged);
+            checkpoint(reason, evenIfUnchanged, Long.MAX_VALUE);
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE && !tryRegisterSizeRequest()) {
             return CompletableFuture.completedFuture(null);
         }
         try {
-            return CheckpointWriter.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), background);
+            CompletableFuture<@Nullable Void> written = background.submit(
+                    reason == CheckpointReason.ASKED || reason == CheckpointReason.SHUTDOWN,
+                    limitNanos -> checkpointOrReport(reason, evenIfUnchanged, limitNanos));
+            if (reason == CheckpointReason.LOG_SIZE) {
+                var unused = written.whenComplete((done, failure) -> sizeCheckpointRequested.set(false));
+            }
+            return written;
         } catch (Error notStarted) {
             sizeCheckpointRequested.set(false);
             throw notStarted;
@@ -72,45 +80,43 @@ final class SharedCheckpoints {
         return sizeCheckpointRequested.get();
     }
 
-    private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged) {
+    private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged, long limitNanos) {
         try {
-            checkpoint(reason, evenIfUnchanged);
+            checkpoint(reason, evenIfUnchanged, limitNanos);
         } catch (StoreException | Error failure) {
             if (reason != CheckpointReason.ASKED && !home.isClosed()) { // A caller that has asked gets the exception.
                 ObjectContext context = copy.durable().context();
                 context.store().failed(context, failure);
             }
             throw failure;
-        } finally {
-            if (reason == CheckpointReason.LOG_SIZE) {
-                sizeCheckpointRequested.set(false);
-            }
         }
     }
 
-    private void checkpoint(CheckpointReason reason, boolean evenIfUnchanged) {
+    private void checkpoint(CheckpointReason reason, boolean evenIfUnchanged, long limitNanos) {
         DurableObject durable = copy.durable();
         switch (reason) {
-            case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges();
+            case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges(task -> shared.lockedWithin(limitNanos, task));
             default -> {
                 if (evenIfUnchanged
                         || reason == CheckpointReason.LOG_SIZE
                         || durable.context().measures().changes() > 0
                         || durable.unsaved().mayHaveChanged()) {
-                    shared.locked(() -> writeFile(reason, evenIfUnchanged));
+                    shared.lockedWithin(limitNanos, () -> writeFile(reason, evenIfUnchanged));
                 }
             }
         }
     }
 
-    /** Runs under the row lock. Returns a result only because {@link SharedObject#locked} needs one. */
+    /** Runs under the row lock. Returns a result only because {@link SharedObject#lockedWithin} needs one. */
     private boolean writeFile(CheckpointReason reason, boolean evenIfUnchanged) {
         DurableObject durable = copy.durable();
         // A request that is due to the journal's size may have become obsolete while it waited for the row.
         boolean isDue =
                 reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
         if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
-            durable.checkpointer().writeNow(shared.object(), reason, evenIfUnchanged);
+            if (!durable.checkpointer().writeNow(shared.object(), reason, evenIfUnchanged)) { // The copy has ended.
+                throw new LockTimeoutException(durable + " is still held by " + lock.runningCall() + ". Try again");
+            }
             copy.checkpointed();
         }
         return isDue;
@@ -120,12 +126,12 @@ final class SharedCheckpoints {
      * Saves the changes made outside of calls. Searches under the Java lock first, to lock the row only if there are
      * any.
      */
-    void saveOutsideChanges() {
+    void saveOutsideChanges(Consumer<Supplier<Boolean>> underRowLock) {
         // A discarded image means that the next use reloads the object, which drops its changes anyway.
         boolean hasChanges =
                 BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true));
         if (hasChanges) {
-            shared.locked(() -> {
+            underRowLock.accept(() -> {
                 // Search again, since locking the row may have reloaded the object.
                 if (copy.findChanges(/* isThorough= */ true)) {
                     copy.durable().calls().save();

@@ -124,6 +124,9 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private volatile boolean closed;
 
+    /** The period of the stop that has drained this home. */
+    private volatile GracePeriod grace = new GracePeriod();
+
     /** An object that this process owns. This entry must not keep the object reachable. */
     private static final class Owned {
         final DurableStore store;
@@ -628,14 +631,29 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     @Override
+    public void beginDrain(GracePeriod grace) {
+        this.grace = grace;
+        ownedObjects.values().forEach(each -> each.store.beginDrain(grace));
+        liveCopies().forEach(each -> grace.begin(each.copy().durable().context()));
+    }
+
+    @Override
     public void drain(GracePeriod grace) {
+        if (liveCopies().anyMatch(this::isStillInCall)) {
+            saveEdits(); // Those of the idle objects come first.
+        }
         ownedObjects.values().forEach(each -> each.store.drain(grace));
-        liveCopies().forEach(each -> grace.afterCall(each.copy().durable().context(), () -> {}));
+        liveCopies().forEach(each -> grace.awaitCall(each.copy().durable().context()));
         saveEdits();
+    }
+
+    private boolean isStillInCall(SharedObject object) {
+        return grace.isStillRunning(object.copy().durable().context());
     }
 
     private void saveEdits() {
         liveCopies()
+                .filter(each -> !isStillInCall(each))
                 .map(each -> each.request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                         .handle((done, reported) -> true))
                 .toList()
@@ -649,8 +667,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         closed = true;
         List<ObjectCopy> open = liveCopies().map(SharedObject::copy).toList();
         open.forEach(ObjectCopy::beginClosing);
-        GracePeriod grace = new GracePeriod();
-        open.forEach(each -> grace.afterCall(each.durable().context(), each::closeIfClosing));
+        grace.afterCalls(open, each -> each.durable().context(), ObjectCopy::closeIfClosing);
         environment.states().removeNamed(name, SharedHome.class, this);
         store.beginClosing();
         ownedObjects.keySet().forEach(this::release);

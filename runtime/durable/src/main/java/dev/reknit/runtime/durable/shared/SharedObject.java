@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.shared;
 
-import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -35,7 +34,6 @@ import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
-import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.time.Nanos;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,7 +41,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -77,9 +74,6 @@ import org.jspecify.annotations.Nullable;
  * {@link SharedCheckpoints}.
  */
 final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
-    /** Writes checkpoints, and runs {@link #commitLater}. */
-    private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
-
     /** How long {@link #trySaveConstructed} waits for the row. */
     private static final long REFERENCE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -94,6 +88,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private final ObjectCopy copy;
     private final CommittedReads reads;
     private final SharedCheckpoints checkpoints;
+    private final BackgroundWork background;
 
     /** Lets one call at a time queue for the row, so that a busy object does not occupy all connections. */
     private final Semaphore rowQueue = new Semaphore(1, true);
@@ -125,7 +120,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         this.lock = durable.lock();
         this.copy = new ObjectCopy(home, durable, image, this);
         this.reads = new CommittedReads(store, subject, this, self, copy);
-        this.checkpoints = new SharedCheckpoints(home, this, lock, copy, BACKGROUND);
+        this.background = new BackgroundWork(copy, store.timeoutNanos());
+        this.checkpoints = new SharedCheckpoints(home, this, lock, copy, background);
         lock.residence(this); // From now on, calls take the lock through enter or enterToRead.
     }
 
@@ -384,14 +380,19 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public <T> T locked(Supplier<T> task) {
-        return lockedWithin(store.timeoutNanos(), task);
+        return lockedWithin(store.timeoutNanos(), this::awaitLock, task);
+    }
+
+    /** As {@link #locked}, but the limit also holds for a read-only call, which has only the Java lock. */
+    <T> T lockedWithin(long limitNanos, Supplier<T> task) {
+        return lockedWithin(limitNanos, () -> awaitLock(limitNanos), task);
     }
 
     /**
      * Runs a task under the row lock, commits, and releases the locks that it has taken. Only runs the task if this
      * thread has the Java lock already, or if the object has ended.
      */
-    private <T> T lockedWithin(long limitNanos, Supplier<T> task) {
+    private <T> T lockedWithin(long limitNanos, Runnable takeLock, Supplier<T> task) {
         if (lock.isHeldByCurrentThread() || copy.hasEnded()) {
             return task.get();
         }
@@ -399,7 +400,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             SharedCall call = new SharedCall(/* unit= */ null);
             boolean isRolledBack = true;
             try {
-                lockAndUpdate(call, limitNanos, this::awaitLock);
+                lockAndUpdate(call, limitNanos, takeLock);
                 T result = task.get();
                 isRolledBack = false;
                 return result;
@@ -420,12 +421,20 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
+    private void awaitLock(long limitNanos) {
+        for (long began = System.nanoTime(); !lock.tryLockAhead(); ) {
+            if (System.nanoTime() - began >= limitNanos) {
+                throw new LockTimeoutException(identity + " is still held by " + lock.runningCall() + ". Try again");
+            }
+        }
+    }
+
     /** Saves a new object that another refers to. Returns false if the object is busy. */
     @Override
     public boolean trySaveConstructed() {
         try {
             return !lock.isHeldByCurrentThread()
-                    && lockedWithin(REFERENCE_WAIT_NANOS, () -> {
+                    && lockedWithin(REFERENCE_WAIT_NANOS, this::awaitLock, () -> {
                         if (copy.durable().calls().isOnlyConstructed()) {
                             copy.durable().calls().commitWholeState(/* savesReferred= */ false);
                         }
@@ -441,20 +450,14 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      * calls, or the outcome record that a two-phase transaction has appended after it ended.
      */
     void commitLater(Runnable then) {
-        BACKGROUND.execute(() -> {
-            try {
-                if (commitEmptyTransaction()) {
-                    then.run();
-                }
-            } catch (FaultToleranceException unavailable) {
-                // The database that has decided the transaction keeps its outcome, and the next load asks for it.
-            }
-        });
-    }
-
-    /** Commits the records that wait in the image. Returns false if the object has ended, and so was not locked. */
-    private boolean commitEmptyTransaction() {
-        return locked(this::isRetained);
+        // After a failure, the database that has decided the transaction keeps its outcome for the next load.
+        var unused = background.submit(
+                /* isAwaited= */ false, limitNanos -> {
+                    // An empty transaction commits the records that wait in the image. An ended object is not locked.
+                    if (lockedWithin(limitNanos, this::isRetained)) {
+                        then.run();
+                    }
+                });
     }
 
     // ---- reads, which lock no row (MovableObject)
@@ -640,7 +643,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     public void release() {
         if (!copy.hasEnded()) {
             copy.durable().context().extensions().forEach(ObjectExtension::releasing);
-            checkpoints.saveOutsideChanges();
+            checkpoints.saveOutsideChanges(this::locked);
             copy.end(identity + " was released; get it again to continue from its saved state");
         }
     }

@@ -32,6 +32,8 @@ public final class StoreClosings {
     private volatile boolean areAllClosing;
     private volatile BooleanSupplier isAwaited = () -> false;
 
+    private volatile Runnable earlySave = () -> {};
+
     private record Closing(Thread thread, CompletableFuture<Boolean> ended) {}
 
     public static StoreClosings of(Environment environment) {
@@ -52,6 +54,15 @@ public final class StoreClosings {
     /** Sets the test of whether a close may wait for the current thread, which then must not wait for that close. */
     public void setAwaited(BooleanSupplier test) {
         isAwaited = test;
+    }
+
+    /** Sets the task that begins to save the idle objects, before a stop waits for workflow steps. */
+    public void setEarlySave(Runnable task) {
+        earlySave = task;
+    }
+
+    public void saveEarly() {
+        earlySave.run();
     }
 
     /** Returns the mutable list of the tasks that run once all stores are closing. */

@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,7 +60,7 @@ class CallersWithMonitorsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "BEHIND_ANOTHER", mode = EnumSource.Mode.EXCLUDE)
     @Tag("integration")
     void monitorNeededByACall_isADeadlock_andTheObjectStaysUsable(Wish wish) throws Exception {
         try (World world = new World(disk)) {
@@ -81,6 +82,22 @@ class CallersWithMonitorsTest {
         }
         try (World world = new World(disk)) {
             assertThat(new Seats().taken).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void monitorNeededByACall_delaysNoCheckpointOfAnotherObject() throws Exception {
+        try (World world = new World(disk)) {
+            Seats seats = new Seats();
+            FutureTask<Void> call = new FutureTask<>(seats::take, null);
+            synchronized (seats) {
+                new Thread(call, "buyer").start();
+                seats.entered.acquire();
+                Wish.BEHIND_ANOTHER.ask.accept(seats);
+                assertThat(call).isNotDone();
+            }
+            call.get();
+            assertThat(seats.taken).isEqualTo(1);
         }
     }
 

@@ -1,0 +1,115 @@
+package dev.reknit.runtime.durable.context;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.SystemTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * The tasks of a {@link CheckpointWriter} that have met a running call. The end of that call resumes them. Until then,
+ * a timer resumes those that are overdue, and warns of a call that has delayed them for a minute. Thread-safe.
+ */
+final class PostponedTasks {
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long WARNING_SECONDS = 60;
+
+    /** Changed only under this object's monitor. */
+    private final Map<ObjectContext, Delay> delays = new ConcurrentHashMap<>();
+
+    @GuardedBy("this")
+    private boolean isCheckScheduled;
+
+    interface Task {
+        boolean isOverdue();
+
+        /** Queues the task again. Does not block. */
+        void resume();
+    }
+
+    /** The tasks that wait for one call. */
+    private static final class Delay {
+        final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
+        final long since;
+        boolean isReported;
+
+        Delay(long since) {
+            this.since = since;
+        }
+    }
+
+    void add(ObjectContext object, Task task) {
+        synchronized (this) {
+            scheduleCheck();
+            delays.computeIfAbsent(object, any -> new Delay(now(object))).tasks.add(task);
+        }
+        object.lock().atEndOfCall(() -> {
+            // A shared object's task needs the row first, which the next call may have locked already.
+            if (has(object) && !object.isMovable()) {
+                object.lock().reserve();
+            }
+            resume(object, any -> true);
+        });
+    }
+
+    boolean has(ObjectContext object) {
+        return delays.containsKey(object);
+    }
+
+    private synchronized void resume(ObjectContext object, Predicate<Task> isDue) {
+        Delay delay = delays.get(object);
+        if (delay != null) {
+            for (Task each : delay.tasks) {
+                if (isDue.test(each)) {
+                    each.resume();
+                    delay.tasks.remove(each);
+                }
+            }
+            if (delay.tasks.isEmpty()) {
+                delays.remove(object);
+            }
+        }
+    }
+
+    @GuardedBy("this")
+    private void scheduleCheck() {
+        if (!isCheckScheduled) {
+            var unused = Daemons.schedule(SystemTime.INSTANCE, CHECK_NANOS, this::check);
+            isCheckScheduled = true;
+        }
+    }
+
+    private void check() {
+        for (ObjectContext each : List.copyOf(delays.keySet())) {
+            boolean isFree = !each.lock().isLocked(); // The call may have lacked the heap or stack to resume them.
+            resume(each, task -> isFree || task.isOverdue());
+            warnIfLate(each);
+        }
+        synchronized (this) {
+            isCheckScheduled = false;
+            if (!delays.isEmpty()) {
+                scheduleCheck();
+            }
+        }
+    }
+
+    private void warnIfLate(ObjectContext object) {
+        Delay delay = delays.get(object);
+        long seconds = delay == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(now(object) - delay.since);
+        if (delay != null && !delay.isReported && seconds >= WARNING_SECONDS) {
+            delay.isReported = true;
+            object.store()
+                    .report(StoreCode.CHECKPOINT_DELAYED, object, object.lock().runningCall(), seconds);
+        }
+    }
+
+    private static long now(ObjectContext object) {
+        return object.store().environment().clock().nanoTime();
+    }
+}
