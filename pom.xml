@@ -195,6 +195,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.reknit</groupId>
+                <artifactId>reknit-async</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
                 <artifactId>reknit-bucket4j</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -898,6 +903,7 @@
                 <module>scenarios/spring-boot</module>
                 <module>scenarios/spring-boot-3</module>
                 <module>scenarios/microprofile-tck</module>
+                <module>scenarios/quarkus</module>
                 <module>scenarios/stress</module>
             </modules>
         </profile>

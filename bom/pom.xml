@@ -90,6 +90,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.reknit</groupId>
+                <artifactId>reknit-async</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
                 <artifactId>reknit-bucket4j</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -14,6 +14,7 @@
 
     <modules>
         <module>aspectj</module>
+        <module>async</module>
         <module>bucket4j</module>
         <module>cluster</module>
         <module>jdbc</module>

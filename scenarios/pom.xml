@@ -22,6 +22,7 @@
         <module>by-aspectj-agent</module>
         <module>alerts</module>
         <module>balanced-clients</module>
+        <module>async</module>
         <module>combined</module>
         <module>console</module>
         <module>costs</module>

@@ -60,6 +60,11 @@
             <artifactId>reknit-reactor</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-async</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- The examples compile against these. -->
         <dependency>
             <groupId>jakarta.transaction</groupId>

@@ -24,7 +24,7 @@ final class Outcome {
     private final @Nullable WeaveReport report;
     private final Options options;
     private final RuleFiles rules;
-    private final Set<List<String>> reportedPools = ConcurrentHashMap.newKeySet();
+    private final Set<List<String>> reportedDeferrals = ConcurrentHashMap.newKeySet();
 
     /** The lines for the attaching command; null unless they are being collected. Guarded by {@code this}. */
     private @Nullable List<String> lines;
@@ -74,7 +74,7 @@ final class Outcome {
 
     /**
      * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied,
-     * idempotency, failover or state. Problems with rules are logged because a rule is not written beside the code that
+     * idempotency, deferred work or state. Problems with rules are logged because a rule is not written beside the code that
      * it affects.
      */
     private void logIfImportant(ClassLoader loader, Problem problem, ClassReport of) {
@@ -90,7 +90,7 @@ final class Outcome {
         if (problem.message().startsWith("not applied")
                 || isAlwaysLogged(code)
                 || isAboutSavedState(problem, of)
-                || isFirstDeferralOfPool(problem)) {
+                || isFirstDeferral(problem)) {
             String reason = code == null
                     ? problem.line()
                     : code.with(problem.member(), problem.attribute(), problem.line())
@@ -114,11 +114,11 @@ final class Outcome {
                 || code == WeaveCode.STATE_BY_PACKAGE;
     }
 
-    /** The weaver warns of each method of a pool that cannot fail over, and a client may have hundreds. */
-    private boolean isFirstDeferralOfPool(Problem problem) {
-        return problem.code() == WeaveCode.METHOD_DEFERS_WORK
-                && problem.attribute().equals("Redundant")
-                && reportedPools.add(List.of(problem.className(), problem.member()));
+    /** Selects one warning for each member. The weaver warns of every method of a pool, which may have hundreds. */
+    private boolean isFirstDeferral(Problem problem) {
+        return (problem.code() == WeaveCode.METHOD_DEFERS_WORK
+                        || problem.code() == WeaveCode.METHOD_RETURNS_UNFINISHED_CALL)
+                && reportedDeferrals.add(List.of(problem.className(), problem.member(), problem.attribute()));
     }
 
     private static boolean isAboutSavedState(Problem problem, ClassReport of) {

@@ -51,6 +51,7 @@ class ArchitectureTest {
             "extensions/jdbc",
             "extensions/workflow",
             "extensions/reactor",
+            "extensions/async",
             "extensions/opentelemetry",
             "extensions/microprofile",
             "extensions/spring-boot",

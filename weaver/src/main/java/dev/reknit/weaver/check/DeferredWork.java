@@ -3,6 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.FutureInterface;
 import dev.reknit.runtime.LaterWork;
+import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -48,6 +50,16 @@ public final class DeferredWork {
     private static final List<String> BUILT_IN_SERVICES =
             List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
 
+    /** A class of each artifact that {@link Parts#adapterArtifacts} names. */
+    private static final Map<String, String> CLASS_BY_ARTIFACT = Map.of(
+            "dev.reknit:reknit-async", "dev/reknit/async/internal/AsyncResults",
+            "dev.reknit:reknit-reactor", "dev/reknit/reactor/FluxResult",
+            "org.jetbrains.kotlinx:kotlinx-coroutines-reactive", "kotlinx/coroutines/reactive/ReactiveFlowKt");
+
+    /** Deferred types that earlier releases accepted silently, so their warning has a code that fails no build. */
+    private static final List<String> UNFINISHED_CALLS =
+            List.of("retrofit2/Call", "org/springframework/web/context/request/async/DeferredResult");
+
     private DeferredWork() {}
 
     /** Whether the method's result is deferred work that Reknit can guard. */
@@ -57,7 +69,7 @@ public final class DeferredWork {
         }
         Type result = method.result();
         return returnsObjectOtherThanStage(method)
-                && (hasService(result.getInternalName(), index) || isFutureInterface(result.getInternalName(), index));
+                && (hasService(result, index) || isFutureInterface(result.getInternalName(), index));
     }
 
     /** Whether the method returns a publisher or task other than a stage of the JDK, whether or not it is guarded. */
@@ -75,10 +87,10 @@ public final class DeferredWork {
         if (!returnsObjectOtherThanStage(method)) {
             return;
         }
-        String remedy = remedy(result.getInternalName(), at.types());
+        String remedy = remedy(result, at);
         if (!remedy.isEmpty() && !isGuarded(method, at.index())) {
             problems.warning(
-                    WeaveCode.METHOD_DEFERS_WORK,
+                    code(result, at.types()),
                     at,
                     "guards only the call itself: it returns " + result.getClassName() + ", which does its work later; "
                             + remedy);
@@ -109,9 +121,7 @@ public final class DeferredWork {
 
     private static void warnOfPoolMethod(Subject at, Problems problems, MethodModel method) {
         Type result = method.result();
-        String remedy = method.has(Opcodes.ACC_PUBLIC) && returnsObjectOtherThanStage(method)
-                ? remedy(result.getInternalName(), at.types())
-                : "";
+        String remedy = method.has(Opcodes.ACC_PUBLIC) && returnsObjectOtherThanStage(method) ? remedy(result, at) : "";
         if (method.isSuspend() && !isGuarded(method, at.index())) {
             problems.warning(
                     WeaveCode.METHOD_DEFERS_WORK,
@@ -120,7 +130,7 @@ public final class DeferredWork {
                             + " has suspended; add the dependency dev.reknit:reknit-kotlin");
         } else if (!remedy.isEmpty() && !isGuarded(method, at.index())) {
             problems.warning(
-                    WeaveCode.METHOD_DEFERS_WORK,
+                    code(result, at.types()),
                     at,
                     "does not fail over once " + method.display() + " has returned its " + result.getClassName() + "; "
                             + remedy);
@@ -132,8 +142,37 @@ public final class DeferredWork {
         return method.result().getSort() == Type.OBJECT && !method.isAsynchronous();
     }
 
+    /** Returns the advice to add the dependencies that guard a type; empty if there are none, or none is missing. */
+    public static String missingDependencies(Type result, ClassIndex index) {
+        List<String> missing = new ArrayList<>();
+        for (String each : Parts.adapterArtifacts(result.getClassName())) {
+            if (index.find(Objects.requireNonNull(CLASS_BY_ARTIFACT.get(each))).isEmpty()) {
+                missing.add(each);
+            }
+        }
+        return missing.isEmpty()
+                ? ""
+                : (missing.size() == 1 ? "add the dependency " : "add the dependencies ")
+                        + String.join(" and ", missing);
+    }
+
+    private static WeaveCode code(Type deferred, Types types) {
+        return generalRemedy(deferred.getInternalName(), types).isEmpty()
+                ? WeaveCode.METHOD_RETURNS_UNFINISHED_CALL
+                : WeaveCode.METHOD_DEFERS_WORK;
+    }
+
     /** Returns the fix to suggest for a deferred type; empty if the type is not deferred. */
-    private static String remedy(String name, Types types) {
+    private static String remedy(Type result, Subject at) {
+        String name = result.getInternalName();
+        String dependencies = missingDependencies(result, at.index());
+        String remedy = dependencies.isEmpty() ? generalRemedy(name, at.types()) : dependencies;
+        return remedy.isEmpty() && !isCommonJdkType(name) && at.types().isAny(name, UNFINISHED_CALLS)
+                ? "return a CompletableFuture"
+                : remedy;
+    }
+
+    private static String generalRemedy(String name, Types types) {
         if (name.startsWith("reactor/core/")) {
             return "add the dependency dev.reknit:reknit-reactor, and declare the result as a Mono or Flux";
         }
@@ -145,10 +184,16 @@ public final class DeferredWork {
         return FUNCTIONS.contains(name) ? "guard what it calls" : "";
     }
 
-    /** Whether a {@link DeferredResult} service handles the type, judging by the service's type argument. */
-    private static boolean hasService(String name, ClassIndex index) {
+    /** Whether {@code reknit-async} handles the type, or a {@link DeferredResult} service has it as its type argument. */
+    private static boolean hasService(Type result, ClassIndex index) {
+        String name = result.getInternalName();
+        boolean isAsyncType = !Parts.adapterArtifacts(result.getClassName()).isEmpty();
+        if (isAsyncType && missingDependencies(result, index).isEmpty()) {
+            return true;
+        }
         if (isCommonJdkType(name)
-                || index.find(name).filter(DeferredWork::isGeneric).isEmpty()) {
+                || (!isAsyncType
+                        && index.find(name).filter(DeferredWork::isGeneric).isEmpty())) {
             return false;
         }
         Types types = new Types(index);

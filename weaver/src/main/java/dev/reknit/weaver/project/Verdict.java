@@ -31,7 +31,8 @@ final class Verdict {
             WeaveCode.STATE_MAY_BE_SERVICE,
             WeaveCode.EPHEMERAL_UNMATCHED,
             WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
-            WeaveCode.METHOD_TOO_LONG);
+            WeaveCode.METHOD_TOO_LONG,
+            WeaveCode.METHOD_RETURNS_UNFINISHED_CALL);
 
     private final WovenProject project;
     private final WeaveOptions options;

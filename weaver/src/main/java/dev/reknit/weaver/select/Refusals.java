@@ -116,9 +116,12 @@ final class Refusals {
         boolean stage = index.isSubtype(result.getInternalName(), "java/util/concurrent/CompletionStage")
                         .orElse(false)
                 && !DeferredWork.isGuarded(method, index);
-        return stage
-                ? Optional.of("it returns " + result.getClassName() + ", which Reknit cannot create;"
-                        + " let it return CompletionStage or CompletableFuture")
-                : Optional.empty();
+        if (!stage) {
+            return Optional.empty();
+        }
+        String dependencies = DeferredWork.missingDependencies(result, index);
+        return Optional.of("it returns " + result.getClassName() + ", which Reknit cannot create;"
+                + " let it return CompletionStage or CompletableFuture"
+                + (dependencies.isEmpty() ? "" : ", or " + dependencies));
     }
 }

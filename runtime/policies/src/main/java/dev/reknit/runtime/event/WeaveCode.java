@@ -50,7 +50,8 @@ public enum WeaveCode implements Condition {
     STATE_MAY_BE_SERVICE("thread-safe object is treated as state"),
     EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
     RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
-    METHOD_TOO_LONG("method is too long to separate the writes of threads");
+    METHOD_TOO_LONG("method is too long to separate the writes of threads"),
+    METHOD_RETURNS_UNFINISHED_CALL("method returns a call or a response that is completed later");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

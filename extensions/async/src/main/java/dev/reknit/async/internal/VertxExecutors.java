@@ -1,0 +1,80 @@
+package dev.reknit.async.internal;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.time.Scheduler;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** Executors that continue a call on the Vert.x context of its caller. Quarkus keeps the request scope there. */
+final class VertxExecutors {
+    private VertxExecutors() {}
+
+    /** Returns the executor for the current thread; null if it has no context. */
+    static @Nullable Executor current() {
+        Context context = Vertx.currentContext();
+        if (context == null) {
+            return null;
+        }
+        if (isOn(context)) {
+            return new OnContext(context);
+        }
+        try {
+            // This runs a task with the context on the current thread. Its interface differs between Vert.x 4 and 5.
+            Method dispatch = context.getClass().getMethod("dispatch", Runnable.class);
+            return new OffEventLoop(context, dispatch, Environment.current().scheduler());
+        } catch (NoSuchMethodException otherVersion) {
+            return new OnContext(context);
+        }
+    }
+
+    /** Blocking code has the context of an event loop too, but runs on another thread. */
+    private static boolean isOn(Context context) {
+        return Vertx.currentContext() == context && context.isEventLoopContext() == Context.isOnEventLoopThread();
+    }
+
+    /** Runs tasks as the context runs its handlers. */
+    private record OnContext(Context context) implements Executor {
+        @Override
+        public void execute(Runnable task) {
+            if (isOn(context)) {
+                task.run();
+                return;
+            }
+            try {
+                context.runOnContext(ignored -> task.run());
+            } catch (RejectedExecutionException closed) {
+                task.run(); // The call must still end, and release its permits.
+            }
+        }
+    }
+
+    /**
+     * Runs the tasks of a caller that may block, and whose method may therefore block too. They do not use the worker
+     * pool of Vert.x, because all its threads may be waiting for such calls.
+     */
+    private record OffEventLoop(Context context, Method dispatch, Scheduler scheduler) implements Executor {
+        @Override
+        public void execute(Runnable task) {
+            if (Context.isOnEventLoopThread()) {
+                var unused = scheduler.schedule(0, () -> runHere(task));
+            } else {
+                runHere(task);
+            }
+        }
+
+        private void runHere(Runnable task) {
+            try {
+                dispatch.invoke(context, task);
+            } catch (IllegalAccessException notExported) {
+                new OnContext(context).execute(task);
+            } catch (InvocationTargetException failure) {
+                throw new IllegalStateException("Vert.x has failed to dispatch a task", failure.getCause());
+            }
+        }
+    }
+}
