@@ -46,6 +46,7 @@ public final class CrashSuite {
     private int oneIn = 1;
     private int oneOperationIn = 1;
     private boolean thorough;
+    private boolean skipsRepeatedStates;
 
     private int crashes;
     private int faults;
@@ -100,6 +101,18 @@ public final class CrashSuite {
     }
 
     /**
+     * Does not crash a recovery at a read that another read follows, because a crash at the last of these reads finds
+     * the same disk. Opening a file, asking for its size and listing the folder count as reads. Every crash of the
+     * workload and every fault is still tried.
+     *
+     * <p>If the disk has unsynced data during such reads, fewer patterns of losing that data are tried.
+     */
+    public CrashSuite skipRepeatedStates() {
+        skipsRepeatedStates = true;
+        return this;
+    }
+
+    /**
      * Runs the suite.
      *
      * @throws AssertionError if a guarantee is violated; the message identifies the crash or fault
@@ -137,6 +150,9 @@ public final class CrashSuite {
         run.recover("");
         int operations = run.disk.operations();
         for (int second = 1; second <= operations; second++) {
+            if (skipsRepeatedStates && run.disk.isReadBeforeRead(second)) {
+                continue;
+            }
             if (thorough) {
                 crashTwice(at, seed, second, NOTHING_KEPT);
             }

@@ -4,6 +4,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreLockedException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +32,7 @@ public final class SimulatedDisk {
     private Map<String, Content> seen = new TreeMap<>();
     private Map<String, Content> safe = new TreeMap<>();
     private final List<Entry> pending = new ArrayList<>();
+    private final BitSet reads = new BitSet();
     private @Nullable SimulatedFolder holder;
 
     private long time;
@@ -85,6 +87,7 @@ public final class SimulatedDisk {
             throw new StoreLockedException("a simulated disk", "another folder of this test");
         }
         operations = 0;
+        reads.clear();
         struck = false;
         holder = new SimulatedFolder(this);
         return holder;
@@ -178,6 +181,16 @@ public final class SimulatedDisk {
             last = operation;
         }
         time++;
+    }
+
+    /** Records that the current operation neither changes nor fsyncs anything. */
+    void noteRead() {
+        reads.set(operations);
+    }
+
+    /** Returns whether this operation since {@link #open} and the next one were both reads. */
+    synchronized boolean isReadBeforeRead(int operation) {
+        return reads.get(operation) && reads.get(operation + 1);
     }
 
     /** Throws if a crash or a fault is scheduled for the current operation. */

@@ -32,6 +32,7 @@ final class SimulatedFile implements DataFile {
     public int read(long position, ByteBuffer into) throws IOException {
         synchronized (disk) {
             begin("read " + into.remaining() + " bytes at " + position + " of ");
+            disk.noteRead();
             disk.strike(folder);
             return content.read(position, into);
         }
@@ -69,6 +70,7 @@ final class SimulatedFile implements DataFile {
     public long size() throws IOException {
         synchronized (disk) {
             begin("size of ");
+            disk.noteRead();
             disk.strike(folder);
             return content.size();
         }

@@ -41,6 +41,7 @@ final class SimulatedFolder implements Folder {
     public DataFile open(String name) throws IOException {
         synchronized (disk) {
             disk.begin(this, "open " + name);
+            disk.noteRead();
             Content content = existing(name);
             disk.strike(this);
             return new SimulatedFile(disk, this, name, content);
@@ -83,6 +84,7 @@ final class SimulatedFolder implements Folder {
     public List<String> list() throws IOException {
         synchronized (disk) {
             disk.begin(this, "list");
+            disk.noteRead();
             disk.strike(this);
             return new ArrayList<>(disk.seen().keySet());
         }

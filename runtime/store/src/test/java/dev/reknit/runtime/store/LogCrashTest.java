@@ -18,7 +18,7 @@ class LogCrashTest {
     void crashAtEachOperation_keepsAPrefixWithEverythingAcknowledged() {
         CrashSuite suite = CrashSuite.of(LogScenario.Long::new);
         CrashSuite.Report report = SLOW
-                ? suite.seeds(0, 12).thorough().run()
+                ? suite.seeds(0, 12).thorough().skipRepeatedStates().run()
                 : suite.operations(3).secondCrashes(8).run();
         assertThat(report.operations()).isGreaterThan(50);
         assertThat(report.crashes()).isGreaterThan(SLOW ? 2_000 : 300);
@@ -28,7 +28,7 @@ class LogCrashTest {
     void crashAtEachOperationWithWordSizedSectors_keepsAcknowledgedRecords() {
         CrashSuite suite = CrashSuite.of(LogScenario.Long::new).sector(8);
         CrashSuite.Report report = SLOW
-                ? suite.seeds(0, 12).thorough().run()
+                ? suite.seeds(0, 12).thorough().skipRepeatedStates().run()
                 : suite.seeds(3, 2).secondCrashes(24).run();
         assertThat(report.operations()).isGreaterThan(50);
     }
@@ -36,8 +36,9 @@ class LogCrashTest {
     @Test
     void anyCrashWithinABatch_keepsAcknowledgedRecords() {
         CrashSuite suite = CrashSuite.of(LogScenario.Short::new).sector(64);
-        CrashSuite.Report report =
-                SLOW ? suite.seeds(0, 120).thorough().run() : suite.seeds(0, 4).run();
+        CrashSuite.Report report = SLOW
+                ? suite.seeds(0, 120).thorough().skipRepeatedStates().run()
+                : suite.seeds(0, 4).run();
         assertThat(report.crashes()).isGreaterThan(SLOW ? 500 : 150);
     }
 }

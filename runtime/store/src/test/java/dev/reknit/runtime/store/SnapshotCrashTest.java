@@ -16,7 +16,8 @@ class SnapshotCrashTest {
     @Test
     void crashAtEachOperation_leavesOnlyIntactSnapshots_includingTheAcknowledgedOne() {
         CrashSuite suite = CrashSuite.of(SnapshotScenario::new);
-        CrashSuite.Report report = SLOW ? suite.seeds(0, 60).thorough().run() : suite.run();
+        CrashSuite.Report report =
+                SLOW ? suite.seeds(0, 60).thorough().skipRepeatedStates().run() : suite.run();
         assertThat(report.operations()).isGreaterThan(30);
         assertThat(report.crashes()).isGreaterThan(1_000);
     }

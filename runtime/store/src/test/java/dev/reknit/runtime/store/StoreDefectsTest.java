@@ -118,7 +118,7 @@ class StoreDefectsTest {
     static final class LogSuite implements Runnable {
         @Override
         public void run() {
-            CrashSuite.of(LogScenario.Long::new).run();
+            CrashSuite.of(LogScenario.Long::new).skipRepeatedStates().run();
         }
     }
 
@@ -129,6 +129,7 @@ class StoreDefectsTest {
                     .sector(64)
                     .seeds(0, 12)
                     .thorough()
+                    .skipRepeatedStates()
                     .run();
         }
     }
@@ -136,7 +137,7 @@ class StoreDefectsTest {
     static final class SnapshotSuite implements Runnable {
         @Override
         public void run() {
-            CrashSuite.of(SnapshotScenario::new).run();
+            CrashSuite.of(SnapshotScenario::new).skipRepeatedStates().run();
         }
     }
 

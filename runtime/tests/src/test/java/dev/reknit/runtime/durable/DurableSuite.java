@@ -5,6 +5,8 @@ import dev.reknit.testkit.crash.CrashSuite;
 
 /** The shortest form of the crash suite of durable objects, for code with a seeded defect. */
 public final class DurableSuite implements Runnable {
+    private static final int SPARSE = 17;
+
     /** Public for the class loader that reloads this class. */
     public DurableSuite() {}
 
@@ -21,11 +23,27 @@ public final class DurableSuite implements Runnable {
         }
     }
 
+    /** Only the sparse pass of both modes. */
+    public static final class Sparse implements Runnable {
+        @Override
+        public void run() {
+            sweep(JournalMode.EFFECTS, SPARSE);
+            sweep(JournalMode.CALLS, SPARSE);
+        }
+    }
+
     private static void run(JournalMode mode) {
-        CrashSuite suite =
-                CrashSuite.of(() -> new DurableScenario(mode)).seeds(0, 2).secondCrashes(1_000);
         // A sparse pass first: it reaches the late operations, where most defects show, much sooner.
-        CrashSuite.Report unused = suite.operations(17).run();
-        unused = suite.operations(1).run();
+        sweep(mode, SPARSE);
+        sweep(mode, 1);
+    }
+
+    private static void sweep(JournalMode mode, int oneOperationIn) {
+        CrashSuite.Report unused = CrashSuite.of(() -> new DurableScenario(mode))
+                .seeds(0, 2)
+                .secondCrashes(1_000)
+                .skipRepeatedStates()
+                .operations(oneOperationIn)
+                .run();
     }
 }

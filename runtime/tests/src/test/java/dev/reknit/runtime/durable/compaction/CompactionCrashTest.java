@@ -40,7 +40,7 @@ class CompactionCrashTest {
     void crashAtEachOperation_losesNothing() {
         CrashSuite suite = CrashSuite.of(() -> new CompactionScenario(1, 6, 25));
         CrashSuite.Report report = SLOW
-                ? suite.secondCrashes(100).run()
+                ? suite.secondCrashes(100).skipRepeatedStates().run()
                 : suite.seeds(0, 3).operations(83).secondCrashes(900).run();
         assertThat(report.operations()).isGreaterThan(100);
     }

@@ -103,7 +103,7 @@ class FirstCheckpointTest {
     void crashAtEachOperation_neverMakesAnObjectUnrecoverable() {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
-                ? suite.seeds(0, 12).run()
+                ? suite.seeds(0, 12).skipRepeatedStates().run()
                 : suite.seeds(0, 2).operations(11).secondCrashes(120).run();
         assertThat(report.operations()).isGreaterThan(30);
     }
