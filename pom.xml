@@ -893,7 +893,6 @@
                 <slow.newer.java.phase>${newer.java.phase}</slow.newer.java.phase>
                 <reknit.slow>true</reknit.slow>
                 <reknit.seed></reknit.seed>
-                <test.jvms>1</test.jvms>
                 <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
             </properties>
             <modules>
@@ -906,6 +905,31 @@
                 <module>scenarios/quarkus</module>
                 <module>scenarios/stress</module>
             </modules>
+            <!-- Lets .ci/slow distinguish the runs of one test, such as on two JDKs. -->
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-surefire-plugin</artifactId>
+                            <configuration>
+                                <systemPropertyVariables>
+                                    <slow.execution>${project.artifactId}@${mojo.executionId}</slow.execution>
+                                </systemPropertyVariables>
+                            </configuration>
+                        </plugin>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-failsafe-plugin</artifactId>
+                            <configuration>
+                                <systemPropertyVariables>
+                                    <slow.execution>${project.artifactId}@${mojo.executionId}</slow.execution>
+                                </systemPropertyVariables>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
         </profile>
     </profiles>
 </project>

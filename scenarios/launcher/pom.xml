@@ -10,7 +10,7 @@
 
     <artifactId>reknit-test-launcher</artifactId>
     <name>Reknit: launcher for tests</name>
-    <description>Starts the child JVMs of tests, and selects the cases of long sweeps.</description>
+    <description>Starts the child JVMs of tests, and selects the cases of slow tests.</description>
 
     <properties>
         <unpublished>true</unpublished>
@@ -28,6 +28,21 @@
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter-api</artifactId>
             <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.assertj</groupId>
+            <artifactId>assertj-core</artifactId>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 </project>

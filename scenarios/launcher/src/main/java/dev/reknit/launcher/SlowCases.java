@@ -6,15 +6,21 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.platform.engine.UniqueId;
 
 /** Implements {@link SlowExcept}. */
 final class SlowCases implements ExecutionCondition {
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         ExtensionContext sweep = context.getParent().orElseThrow();
-        if (sweep.getTestMethod().isEmpty()
-                || Boolean.getBoolean("reknit.slow")
-                || Boolean.getBoolean("reknit.sweeps")) {
+        if (sweep.getTestMethod().isEmpty()) {
+            return ConditionEvaluationResult.enabled(null);
+        }
+        Share share = Share.OF_THIS_JVM;
+        if (share != null && share.runningPlans().get() == 1 && !share.isDue(UniqueId.parse(context.getUniqueId()))) {
+            return ConditionEvaluationResult.disabled("belongs to another share, or has already run");
+        }
+        if (Boolean.getBoolean("reknit.slow") || Boolean.getBoolean("reknit.sweeps")) {
             return ConditionEvaluationResult.enabled(null);
         }
         int[] kept =

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Leaves the cases of a parameterized test to {@code -Pslow}, except for the given ones. The property
  * {@code reknit.sweeps} runs them too, at their usual sizes. The tests of earlier releases do not count this annotation
  * as an edit.
+ *
+ * <p>{@code .ci/slow} divides the cases of such a test among its shares. Any other test method stays in one share.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

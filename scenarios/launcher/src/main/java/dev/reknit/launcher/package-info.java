@@ -1,4 +1,7 @@
-/** Child processes of tests. Start reading at {@link dev.reknit.launcher.ChildJvm}. */
+/**
+ * Child processes of tests, and the selection of slow cases. Start reading at {@link dev.reknit.launcher.ChildJvm} or
+ * {@link dev.reknit.launcher.Share}.
+ */
 @NullMarked
 package dev.reknit.launcher;
 
