@@ -33,13 +33,19 @@ class StoreDefectsTest {
         return new Mutation(type, method, Set.of(called), effect);
     }
 
+    private static void assertFound(Class<? extends Runnable> suite, Mutation... mutations) {
+        assertThatThrownBy(() -> new Mutant(List.of(mutations)).run(suite))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageNotContaining("there is nothing to change");
+    }
+
     static final List<Defect> OF_THE_LOG = Sampled.of(List.of(
             new Defect("records are not forced", in("LogWriter", "force", "force", SKIPPED)),
             new Defect("the header of a new segment is not forced", in("Segments", "publish", "force", SKIPPED)),
-            new Defect("what was found is not forced", in("LogRecovery", "resume", "force", SKIPPED)),
-            new Defect("what was found is not written again", in("LogRecovery", "resume", "rewrite", SKIPPED)),
+            new Defect("what was found is not forced", in("LogRecovery", "makeSafe", "force", SKIPPED)),
+            new Defect("what was found is not written again", in("LogRecovery", "makeSafe", "rewrite", SKIPPED)),
             new Defect("a new segment's name is not synced", in("Segments", "publish", "sync", SKIPPED)),
-            new Defect("names that were found are not synced", in("LogRecovery", "resume", "sync", SKIPPED)),
+            new Defect("names that were found are not synced", in("LogRecovery", "makeSafe", "sync", SKIPPED)),
             new Defect("pruning is not synced", in("Log", "prune", "sync", SKIPPED)),
             new Defect("the checksum of records is not checked", in("Frames", "stands", "holds", TRUE)),
             new Defect("acknowledged before it is forced", swapped("LogWriter", "commit", "force", "acknowledge")),
@@ -75,37 +81,32 @@ class StoreDefectsTest {
     @ParameterizedTest
     @FieldSource("OF_THE_LOG")
     void journalDefect_failsTheSuite(Defect defect) {
-        Mutant mutant = new Mutant(List.of(defect.mutations()));
-        assertThatThrownBy(() -> mutant.run(LogSuite.class)).isInstanceOf(AssertionError.class);
+        assertFound(LogSuite.class, defect.mutations());
     }
 
     @ParameterizedTest
     @FieldSource("OF_SNAPSHOTS")
     void snapshotDefect_failsTheSuite(Defect defect) {
-        Mutant mutant = new Mutant(List.of(defect.mutations()));
-        assertThatThrownBy(() -> mutant.run(SnapshotSuite.class)).isInstanceOf(AssertionError.class);
+        assertFound(SnapshotSuite.class, defect.mutations());
     }
 
     @ParameterizedTest
     @FieldSource("OF_STORES")
     @Tag("smoke")
     void storeDefect_failsTheSuite(Defect defect) {
-        Mutant mutant = new Mutant(List.of(defect.mutations()));
-        assertThatThrownBy(() -> mutant.run(StoreSuite.class)).isInstanceOf(AssertionError.class);
+        assertFound(StoreSuite.class, defect.mutations());
     }
 
     @ParameterizedTest
     @FieldSource("OF_ENCRYPTION")
     void encryptionDefect_failsItsTests(Defect defect) {
-        Mutant mutant = new Mutant(List.of(defect.mutations()));
-        assertThatThrownBy(() -> mutant.run(EncryptionSuite.class)).isInstanceOf(AssertionError.class);
+        assertFound(EncryptionSuite.class, defect.mutations());
     }
 
     /** The remains of a torn batch would be read after a crash in the next batch. */
     @Test
     void untruncatedTornTail_failsTheSuite() {
-        Mutant mutant = new Mutant(List.of(in("LogRecovery", "resume", "zero", SKIPPED)));
-        assertThatThrownBy(() -> mutant.run(BatchSuite.class)).isInstanceOf(AssertionError.class);
+        assertFound(BatchSuite.class, in("LogRecovery", "makeSafe", "zero", SKIPPED));
     }
 
     @Test
