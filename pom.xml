@@ -631,7 +631,6 @@
                 <module>runtime/tests</module>
                 <module>scenarios</module>
                 <module>samples</module>
-                <module>benchmarks</module>
             </modules>
         </profile>
         <!-- The commit for the manifests. Sources that are unpacked inside another repository must not get its commit. -->

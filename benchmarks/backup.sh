@@ -13,7 +13,7 @@ for each in "$@"; do
     folders+=("$(realpath "$each")")
 done
 cd "$(dirname "$0")/.."
-mvn -B -ntp -q package -DskipTests -Dinvoker.skip -pl benchmarks,cli -am
+mvn -B -ntp -q package -Prest -DskipTests -Dinvoker.skip -pl benchmarks,cli -am
 if [ $# -eq 0 ]; then
     rm -rf benchmarks/target/sources
     # Test resources include stores, which a backup rejects once the benchmark has changed their bytes.

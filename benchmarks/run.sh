@@ -29,7 +29,7 @@ filter="${1:-.*}"
 filter="${filter/#--state/^State}"
 filter="${filter/#--store/^Store}"
 
-mvn -B -ntp -q package -DskipTests -Dinvoker.skip -pl benchmarks,agent -am
+mvn -B -ntp -q package -Prest -DskipTests -Dinvoker.skip -pl benchmarks,agent -am
 cd benchmarks
 java=("${REKNIT_BENCH_JVM:-java}" -cp "target/classes:$(cat target/classpath.txt)")
 version=$("${REKNIT_BENCH_JVM:-java}" -XshowSettings:properties -version 2>&1 | sed -n 's/.*java.specification.version = //p')

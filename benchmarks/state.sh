@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 root=$PWD
 
-mvn -B -ntp -q package dependency:build-classpath -DskipTests -Dinvoker.skip \
+mvn -B -ntp -q package dependency:build-classpath -Prest -DskipTests -Dinvoker.skip \
     -Dmdep.outputFile=target/test-classpath.txt -pl scenarios/costs -am >&2
 cd scenarios/costs
 rm -rf target/costs

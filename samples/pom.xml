@@ -22,14 +22,7 @@
     <!-- These declare an execution of reknit-maven-plugin, because Maven cannot load an extension from the same build.
          In a project of your own, write <extensions>true</extensions> instead. -->
     <modules>
-        <module>mirror-sync</module>
+        <!-- The others have no test in "mvn verify", so scenarios/integration lists them. -->
         <module>counter</module>
-        <module>file-store</module>
-        <module>distributed-file-store</module>
-        <module>file-backup</module>
-        <module>bank-transfer</module>
-        <module>two-phase-commit</module>
-        <module>load-balancer</module>
-        <module>shop</module>
     </modules>
 </project>

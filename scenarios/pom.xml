@@ -20,28 +20,16 @@
         <module>by-attach</module>
         <module>by-ajc</module>
         <module>by-aspectj-agent</module>
-        <module>alerts</module>
-        <module>balanced-clients</module>
-        <module>async</module>
         <module>combined</module>
         <module>console</module>
-        <module>costs</module>
         <module>http-clients</module>
         <module>languages</module>
         <module>libraries</module>
         <module>manual</module>
         <module>maven</module>
-        <module>migration</module>
-        <module>platforms</module>
         <module>programs</module>
         <module>releases</module>
         <module>remote</module>
-        <module>sites</module>
-        <module>soak</module>
-        <module>stops</module>
-        <module>suites</module>
-        <module>starter</module>
-        <module>toolchain</module>
         <module>house</module>
     </modules>
 
@@ -152,13 +140,50 @@
         </pluginManagement>
     </build>
 
+    <!-- These profiles of the root POM add the modules in which "mvn verify" has no test. -->
     <profiles>
+        <profile>
+            <id>named-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <modules>
+                <module>integration</module>
+            </modules>
+        </profile>
+        <profile>
+            <id>jars</id>
+            <modules>
+                <module>integration</module>
+            </modules>
+        </profile>
+        <profile>
+            <id>lint</id>
+            <modules>
+                <module>integration</module>
+            </modules>
+        </profile>
+        <profile>
+            <id>full</id>
+            <modules>
+                <module>integration</module>
+            </modules>
+        </profile>
+        <profile>
+            <id>rest</id>
+            <modules>
+                <module>integration</module>
+            </modules>
+        </profile>
         <profile>
             <id>slow</id>
             <properties>
                 <scenarios.long>none</scenarios.long>
             </properties>
             <modules>
+                <module>integration</module>
                 <module>http-clients-3</module>
             </modules>
         </profile>
