@@ -59,6 +59,10 @@
             <artifactId>reknit-runtime</artifactId>
         </dependency>
         <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-async</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
@@ -101,6 +105,23 @@
             <groupId>io.github.resilience4j</groupId>
             <artifactId>resilience4j-retry</artifactId>
             <version>${resilience4j.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.github.resilience4j</groupId>
+            <artifactId>resilience4j-rxjava3</artifactId>
+            <!-- Only the operators; the policies are those of the version above. -->
+            <version>2.3.0</version>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.reactivex.rxjava3</groupId>
+            <artifactId>rxjava</artifactId>
+            <version>3.1.12</version>
         </dependency>
         <dependency>
             <groupId>io.github.resilience4j</groupId>
