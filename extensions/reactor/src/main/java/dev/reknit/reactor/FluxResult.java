@@ -4,6 +4,9 @@ import dev.reknit.runtime.DeferredResult;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,7 +32,24 @@ public final class FluxResult implements DeferredResult<Flux<Object>> {
 
     @Override
     public Flux<Object> defer(Call<Flux<Object>> call) {
-        return Flux.deferContextual(context -> new Attempts(Context.of(context)).flux(call));
+        return Flux.deferContextual(context -> new Attempts(Context.of(context), () -> false, null).flux(call));
+    }
+
+    /**
+     * Guards the stream of another adapter, whose {@linkplain #callersExecutor executor} cancels abandoned attempts.
+     * The first element may have to wait for that executor, so the stream reads ahead if its demand is unbounded.
+     */
+    public static Flux<Object> deferFor(DeferredResult<?> adapter, Call<Flux<Object>> call) {
+        return Flux.deferContextual(context -> {
+            AtomicBoolean unbounded = new AtomicBoolean();
+            Attempts attempts = new Attempts(Context.of(context), unbounded::get, adapter.callersExecutor());
+            // The subscriber states its demand before the call begins. Without hide(), Reactor would skip this step.
+            return Mono.just(call).hide().flatMapMany(attempts::flux).doOnRequest(count -> {
+                if (count == Long.MAX_VALUE) {
+                    unbounded.set(true);
+                }
+            });
+        });
     }
 
     /**
@@ -38,10 +58,14 @@ public final class FluxResult implements DeferredResult<Flux<Object>> {
      */
     private static final class Attempts {
         private final Context context;
+        private final BooleanSupplier mayReadAhead;
+        private final @Nullable Executor callersExecutor;
         private final Deque<OpenedStream> opened = new ConcurrentLinkedDeque<>();
 
-        Attempts(Context context) {
+        Attempts(Context context, BooleanSupplier mayReadAhead, @Nullable Executor callersExecutor) {
             this.context = context;
+            this.mayReadAhead = mayReadAhead;
+            this.callersExecutor = callersExecutor;
         }
 
         Flux<Object> flux(Call<Flux<Object>> call) {
@@ -54,10 +78,10 @@ public final class FluxResult implements DeferredResult<Flux<Object>> {
         }
 
         private CompletableFuture<@Nullable Object> open(Flux<Object> attempt) {
-            OpenedStream next = new OpenedStream(context);
+            OpenedStream next = new OpenedStream(context, mayReadAhead, callersExecutor);
             opened.removeIf(OpenedStream::isDiscarded);
             opened.addFirst(next);
-            attempt.subscribe(next);
+            next.open(attempt);
             return next.first();
         }
 

@@ -1,13 +1,18 @@
 package dev.reknit.reactor;
 
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
@@ -15,30 +20,55 @@ import reactor.util.context.Context;
  * A stream whose first element is prefetched to find out whether the attempt succeeded. Its single subscriber then
  * receives that element and all later ones, subject to backpressure.
  *
- * <p>There is no outstanding demand between the first element and the subscriber's first request, so only a terminal
- * signal can arrive then, and it is buffered. Safe for use by several threads.
+ * <p>Signals that arrive between the first element and the subscriber's first request are buffered. Elements arrive
+ * then only if the source ignores demand, or if the stream reads ahead. Safe for use by several threads.
  */
 final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, Subscription {
+    /** The most elements that wait behind the first. */
+    private static final int MAX_WAITING = 1024;
+
     private final Context context;
+    private final BooleanSupplier mayReadAhead;
+    private final @Nullable Executor callersExecutor;
     private final CompletableFuture<@Nullable Object> first = new CompletableFuture<>();
     private final CompletableFuture<@Nullable Object> whole = new CompletableFuture<>();
     private volatile @Nullable Subscription source;
     private volatile @Nullable Object element;
+    private volatile @Nullable Thread opening;
     private final AtomicBoolean cancelled = new AtomicBoolean();
 
     /** The fields below are guarded by this. */
     private @Nullable Subscriber<? super Object> subscriber;
 
+    private @Nullable Queue<Object> waiting;
     private boolean handing;
     private boolean handed;
     private long requestedMeanwhile;
     private boolean ended;
     private @Nullable Throwable failure;
 
-    OpenedStream(Context context) {
+    /**
+     * Creates a stream without a source.
+     *
+     * @param mayReadAhead whether further elements may be requested while the policies judge the first
+     * @param callersExecutor cancels the source while there is no subscriber; null for the cancelling thread
+     */
+    OpenedStream(Context context, BooleanSupplier mayReadAhead, @Nullable Executor callersExecutor) {
         this.context = context;
+        this.mayReadAhead = mayReadAhead;
+        this.callersExecutor = callersExecutor;
         cancelWith(first);
         cancelWith(whole);
+    }
+
+    /** Subscribes to the source. */
+    void open(Flux<Object> attempt) {
+        opening = Thread.currentThread();
+        try {
+            attempt.subscribe(this);
+        } finally {
+            opening = null;
+        }
     }
 
     private void cancelWith(CompletableFuture<?> stage) {
@@ -95,13 +125,50 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         if (element == null) {
             element = next;
             first.complete(next);
+            readAhead();
             return;
         }
         Subscriber<? super Object> to;
         synchronized (this) {
-            to = subscriber;
+            if (ended || (!handed && (cancelled.get() || enqueue(next)))) {
+                return;
+            }
+            to = handed ? subscriber : null;
         }
-        Objects.requireNonNull(to).onNext(next);
+        if (to != null) {
+            to.onNext(next);
+            return;
+        }
+        Objects.requireNonNull(source).cancel();
+        end(new IllegalStateException("A guarded stream has ignored backpressure and emitted more than " + MAX_WAITING
+                + " further elements before its first was delivered; add onBackpressureBuffer, or onOverflow() in"
+                + " Mutiny, to the stream that the method returns"));
+    }
+
+    /**
+     * Keeps a source that cannot pause supplied with demand while another thread delivers the first element. Not so on
+     * the thread that is still subscribing: the policies see the first element only when it returns, and a synchronous
+     * source could block for the next.
+     */
+    @SuppressWarnings("ReferenceEquality") // Threads are compared by identity.
+    private void readAhead() {
+        if (!mayReadAhead.getAsBoolean() || Thread.currentThread() == opening) {
+            return;
+        }
+        synchronized (this) {
+            if (handed || cancelled.get()) {
+                return;
+            }
+        }
+        Objects.requireNonNull(source).request(MAX_WAITING);
+    }
+
+    /** Returns false if the queue is full. */
+    private synchronized boolean enqueue(Object next) {
+        if (waiting == null) {
+            waiting = new ArrayDeque<>();
+        }
+        return waiting.size() < MAX_WAITING && waiting.add(next);
     }
 
     @Override
@@ -118,6 +185,9 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         whole.complete(null);
         Subscriber<? super Object> to;
         synchronized (this) {
+            if (ended) {
+                return;
+            }
             ended = true;
             failure = thrown;
             to = handed ? subscriber : null;
@@ -171,17 +241,24 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         }
     }
 
-    /** Emits the first element, and the terminal signal if it has arrived. Returns the remaining demand. */
+    /**
+     * Emits the first element and the buffered signals, and returns the remaining demand. Waiting elements need no
+     * demand: either it is unbounded, or their source ignores it.
+     */
     private long handFirst(Subscriber<? super Object> to, long count) {
-        to.onNext(Objects.requireNonNull(element));
+        Object next = Objects.requireNonNull(element);
         boolean over;
         long more;
-        synchronized (this) {
-            handed = true;
-            handing = false;
-            over = ended;
-            more = Operators.addCap(count == Long.MAX_VALUE ? count : count - 1, requestedMeanwhile);
-        }
+        do {
+            to.onNext(next);
+            synchronized (this) {
+                next = waiting == null || cancelled.get() ? null : waiting.poll();
+                handed = next == null;
+                handing = !handed;
+                over = ended;
+                more = Operators.addCap(count == Long.MAX_VALUE ? count : count - 1, requestedMeanwhile);
+            }
+        } while (next != null);
         if (over && !cancelled.get()) {
             signalEnd(to, failure);
         }
@@ -193,8 +270,17 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         boolean isFirst = cancelled.compareAndSet(false, true);
         Subscription from = source;
         if (isFirst && from != null) {
-            from.cancel();
+            // A subscriber's cancellation must not wait for an executor, which its source may be occupying.
+            if (callersExecutor == null || hasSubscriber()) {
+                from.cancel();
+            } else {
+                callersExecutor.execute(from::cancel);
+            }
         }
         whole.complete(null);
+    }
+
+    private synchronized boolean hasSubscriber() {
+        return subscriber != null;
     }
 }

@@ -14,6 +14,12 @@ final class MessageFailure extends RuntimeException {
         this.original = original;
     }
 
+    /** Describes the original, so that a log names no internal class. */
+    @Override
+    public String toString() {
+        return original.toString();
+    }
+
     /** Returns the failure of an attempt as the policies see it. */
     static Throwable wrap(Throwable failure) {
         return failure.getClass().getName().equals("io.vertx.core.impl.NoStackTraceThrowable")

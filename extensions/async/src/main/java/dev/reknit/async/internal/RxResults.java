@@ -46,7 +46,7 @@ final class RxResults {
             return Single.create(emitter -> {
                 if (!emitter.isDisposed()) {
                     emitter.setCancellable(
-                            forward(call.make(Single::toCompletionStage), emitter::onSuccess, emitter::tryOnError));
+                            forward(make(call, Single::toCompletionStage), emitter::onSuccess, emitter::tryOnError));
                 }
             });
         }
@@ -70,7 +70,7 @@ final class RxResults {
                 };
                 if (!emitter.isDisposed()) {
                     emitter.setCancellable(forward(
-                            call.make(attempt -> attempt.toCompletionStage(null)), onValue, emitter::tryOnError));
+                            make(call, attempt -> attempt.toCompletionStage(null)), onValue, emitter::tryOnError));
                 }
             });
         }
@@ -86,7 +86,7 @@ final class RxResults {
             return Completable.create(emitter -> {
                 if (!emitter.isDisposed()) {
                     emitter.setCancellable(forward(
-                            call.make(attempt -> attempt.toCompletionStage(null)),
+                            make(call, attempt -> attempt.toCompletionStage(null)),
                             none -> emitter.onComplete(),
                             emitter::tryOnError));
                 }
@@ -113,7 +113,11 @@ final class RxResults {
 
         @Override
         public Observable<Object> defer(Call<Observable<Object>> call) {
-            return Observable.fromPublisher(guard(call, attempt -> attempt.toFlowable(BackpressureStrategy.BUFFER)));
+            // With BackpressureStrategy.BUFFER, a failure would overtake the buffered elements.
+            return Observable.fromPublisher(guard(
+                    call,
+                    attempt -> attempt.toFlowable(BackpressureStrategy.MISSING)
+                            .onBackpressureBuffer(/* delayError= */ true)));
         }
     }
 }

@@ -20,8 +20,8 @@ abstract class StreamAdapter<T> extends Adapter<T> {
     }
 
     /** Returns a stream that makes the call for each subscription. */
-    static <T> Flux<Object> guard(Call<T> call, Function<T, Publisher<Object>> asPublisher) {
-        return new FluxResult().defer(new Converted<>(call, asPublisher));
+    final Flux<Object> guard(Call<T> call, Function<T, Publisher<Object>> asPublisher) {
+        return FluxResult.deferFor(this, new Converted<>(call, asPublisher));
     }
 
     private record Converted<T>(Call<T> call, Function<T, Publisher<Object>> asPublisher)

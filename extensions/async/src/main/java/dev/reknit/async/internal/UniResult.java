@@ -15,8 +15,8 @@ final class UniResult extends Adapter<Uni<Object>> {
     @Override
     public Uni<Object> defer(Call<Uni<Object>> call) {
         return Uni.createFrom()
-                .<Object>context(
-                        context -> Uni.createFrom().completionStage(call.make(attempt -> subscribe(attempt, context))))
+                .<Object>context(context ->
+                        Uni.createFrom().completionStage(make(call, attempt -> subscribe(attempt, context))))
                 .onFailure(MessageFailure.class::isInstance)
                 .transform(MessageFailure::unwrap);
     }
