@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * Records the outcome of a method that a {@link Workflow} calls. A recorded step never runs again, but a step that was
  * interrupted by a crash does. An {@link Atomic} or {@link Journaled} step commits together with its record, and so
  * takes effect exactly once. It runs again if its transaction meets a deadlock, a serialization failure or an outage of
- * the store's database.
+ * the store's database, unless it loses its connection five times in a row.
  *
  * <p>Policies apply inside the step. Outside of a workflow run, or within another step, the method is called like any
  * other. An override or implementation of a step or undo method inherits this annotation.

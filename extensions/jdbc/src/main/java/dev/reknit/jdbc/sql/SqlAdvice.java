@@ -119,14 +119,27 @@ public final class SqlAdvice {
     }
 
     /**
-     * Returns whether a statement has failed because PostgreSQL cannot reach another server, as for a foreign table.
-     * The driver reports its own connection with the same states, but with an I/O error as the cause.
+     * Returns whether PostgreSQL has reported a failure and kept the session, even if the state is that of a connection
+     * failure: for a foreign table, or a malformed request. The connection cannot be asked, because pools close it
+     * after such a state. The driver reports a lost connection with an I/O error as the cause, and the server with the
+     * severity {@code FATAL}. Severities may be translated, so the states of foreign tables count without one.
      */
-    public static boolean isOfForeignServer(SQLException failure) {
+    public static boolean isOfWorkingSession(SQLException failure) {
         SQLException origin = failure.getCause() instanceof SQLException ofBatch ? ofBatch : failure;
         return origin.getClass().getName().equals("org.postgresql.util.PSQLException")
                 && origin.getCause() == null
-                && (state(origin).equals("08001") || state(origin).equals("08006"));
+                && (state(origin).equals("08001") || state(origin).equals("08006") || hasSeverityError(origin));
+    }
+
+    private static boolean hasSeverityError(SQLException ofPostgres) {
+        try {
+            Object report =
+                    ofPostgres.getClass().getMethod("getServerErrorMessage").invoke(ofPostgres);
+            return report != null
+                    && "ERROR".equals(report.getClass().getMethod("getSeverity").invoke(report));
+        } catch (ReflectiveOperationException otherVersion) {
+            return false;
+        }
     }
 
     /** Returns whether a failure reports a missing table. */

@@ -16,6 +16,7 @@ import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.shared.RowParticipant;
 import dev.reknit.runtime.internal.SqlCondition;
 import dev.reknit.runtime.internal.TransactionFailures;
+import dev.reknit.runtime.internal.TransactionFailures.Reason;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Method;
@@ -334,9 +335,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
      */
     final void failed(SQLException failure) {
         if (SqlAdvice.condition(failure) == SqlCondition.CONFLICT && !SqlAdvice.isLockTimeout(failure)) {
-            TransactionFailures.add(failure, source, /* isOutage= */ false);
-        } else if (!SqlAdvice.isOfForeignServer(failure)) {
-            isDisconnected |= source.noteIfOutage(failure);
+            TransactionFailures.add(failure, source, Reason.CONFLICT);
+        } else if (!SqlAdvice.isOfWorkingSession(failure)) {
+            isDisconnected |= source.noteIfOutage(failure, Reason.LOST_CONNECTION);
         }
         try {
             if (aborted == null
@@ -352,7 +353,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Returns the exception of a failed rollback, which may replace that of an outage in the application's handler. */
     final SQLException rollbackFailed(SQLException failure) {
         if (isDisconnected) {
-            TransactionFailures.add(failure, source, /* isOutage= */ true);
+            TransactionFailures.add(failure, source, Reason.LOST_CONNECTION);
         }
         return failure;
     }

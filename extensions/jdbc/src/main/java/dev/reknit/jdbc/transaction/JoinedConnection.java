@@ -3,6 +3,7 @@ package dev.reknit.jdbc.transaction;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.internal.TransactionFailures.Reason;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
@@ -131,7 +132,7 @@ public final class JoinedConnection implements InvocationHandler {
                     setAutoCommit(Boolean.TRUE.equals(first));
                 } catch (SQLException failure) {
                     if (Boolean.FALSE.equals(first)) {
-                        source.noteIfOutage(failure);
+                        source.noteIfOutage(failure, Reason.NO_CONNECTION);
                     }
                     throw failure;
                 }
@@ -326,7 +327,7 @@ public final class JoinedConnection implements InvocationHandler {
             joined = begun;
             begun.start();
         } catch (SQLException failure) {
-            source.noteIfOutage(failure);
+            source.noteIfOutage(failure, Reason.NO_CONNECTION);
             throw failure;
         }
     }

@@ -17,6 +17,7 @@ import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.SqlCondition;
 import dev.reknit.runtime.internal.TransactionFailures;
+import dev.reknit.runtime.internal.TransactionFailures.Reason;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.state.PoolOrder;
 import dev.reknit.runtime.store.StoreException;
@@ -358,7 +359,7 @@ public final class TransactionSource implements TransactionFailures.Source {
             Connection managed = manager == null ? null : manager.connection(this, direct);
             return managed != null ? managed : JoinedConnection.open(this, ordered);
         } catch (SQLException failure) {
-            noteIfOutage(failure);
+            noteIfOutage(failure, Reason.NO_CONNECTION);
             throw failure;
         }
     }
@@ -367,13 +368,13 @@ public final class TransactionSource implements TransactionFailures.Source {
      * Records that an atomic call has lost its connection or got none, and returns whether that is so. An expired
      * transaction is no outage, because it would expire again.
      */
-    boolean noteIfOutage(SQLException failure) {
+    boolean noteIfOutage(SQLException failure, Reason reason) {
         SqlCondition condition = SqlAdvice.condition(failure);
         boolean isOutage = AtomicUnit.current() != null
                 && condition.isConnectionFailure()
                 && condition != SqlCondition.TRANSACTION_EXPIRED;
         if (isOutage) {
-            TransactionFailures.add(failure, this, /* isOutage= */ true);
+            TransactionFailures.add(failure, this, reason);
         }
         return isOutage;
     }

@@ -176,7 +176,8 @@ abstract class LostCommits {
 
     @Test
     void connectionRefusedAtTheStart_isRetried() throws Exception {
-        for (String each : List.of(proxy.url(url), Server.withTwoHosts(proxy.url(url)))) {
+        String onOtherThread = proxy.url(url) + "&loginTimeout=60"; // Only PostgreSQL's driver reads this option.
+        for (String each : List.of(proxy.url(url), Server.withTwoHosts(proxy.url(url)), onOtherThread)) {
             AtomicInteger attempts = new AtomicInteger();
             proxy.close();
             nonIdempotent().call(() -> {
@@ -188,10 +189,10 @@ abstract class LostCommits {
             });
             assertThat(attempts).hasValue(2);
         }
-        assertThat(Program.sum(direct)).isEqualTo(2);
+        assertThat(Program.sum(direct)).isEqualTo(3);
     }
 
-    private static Guard nonIdempotent() {
+    static Guard nonIdempotent() {
         return Guard.of(
                 "pay",
                 policy(Retry.class).with(Retry::maxRetries, 2),

@@ -46,6 +46,14 @@ class MariaDbDriverTest {
     }
 
     @Nested
+    class Sessions extends LostSessions {
+        @Override
+        Server server() {
+            return server;
+        }
+    }
+
+    @Nested
     class Verdicts extends MySqlVerdicts {
         @Override
         Server server() {
@@ -64,7 +72,7 @@ class MariaDbDriverTest {
                             "HY000 1205",
                             TRANSIENT,
                             () -> updateLockedRow("set innodb_lock_wait_timeout = 0")),
-                    new Case("lost transaction", "25S03 0", TRANSIENT, () -> loseReply("update", "", false)),
+                    new Case("lost transaction", "25S03 0", IN_DOUBT, () -> loseReply("update", "", false)),
                     new Case("reconnected in a commit", "25S03 0", IN_DOUBT, () -> loseReply("COMMIT", "", false)),
                     new Case("failed reconnection", "08000 0", TRANSIENT, () -> loseReply("COMMIT", "", true)),
                     new Case("connection limit", "HY000 1040", NOT_EXECUTED, () -> {

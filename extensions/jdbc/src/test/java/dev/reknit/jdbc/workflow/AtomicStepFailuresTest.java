@@ -15,8 +15,10 @@ import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.FaultProxy;
 import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.WorkflowCode;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -64,6 +67,7 @@ class AtomicStepFailuresTest {
     private final Transfers transfers = WovenClasses.make(Transfers.class, "TransferFlow");
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     private final List<String> steps = new CopyOnWriteArrayList<>();
+    private final RecordedEvents events = new RecordedEvents();
     private Environment.Binding binding;
     private DataSource database;
     private JdbcTemplate sql;
@@ -86,6 +90,7 @@ class AtomicStepFailuresTest {
         direct.execute("create table account (name text primary key, entries int check (entries >= 0))");
         direct.execute("insert into account values ('a', 0), ('b', 0)");
         pool.setJdbcUrl(url);
+        environment.add(events);
         binding = environment.bind();
     }
 
@@ -214,6 +219,18 @@ class AtomicStepFailuresTest {
     }
 
     @Test
+    void connectionIsLostFourTimes_isBookedOnce() {
+        serve(
+                Store.DATABASE,
+                (key, isFirst) -> book(
+                        "a",
+                        "b",
+                        () -> sql.execute(Collections.frequency(steps, "book a") <= 4 ? END_SESSION : "select 1")));
+        assertBookedOnce(transfer(Booking.ATOMIC));
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_STEP_REPEATED)).hasSize(4);
+    }
+
+    @Test
     void noConnectionAtTheBegin_isBookedOnce() throws Exception {
         try (FaultProxy proxy = new FaultProxy(server.port())) {
             serve(Store.SHARED, (key, isFirst) -> {
@@ -287,6 +304,35 @@ class AtomicStepFailuresTest {
     @Test
     void connectionErrorInAWorkingSession_refunds() {
         assertRefunded(transferWith(Store.SHARED, Booking.ATOMIC, () -> sql.execute(raise("08006"))));
+    }
+
+    /** The server answers both with 08P01. */
+    @ParameterizedTest(name = "{index}")
+    @ValueSource(strings = {"select $1::int", "select 'a\0b'"})
+    void malformedRequest_refunds(String statement) {
+        assertRefunded(transferWith(Store.DATABASE, Booking.ATOMIC, () -> sql.execute(statement)));
+    }
+
+    /** The extension dblink reports a missing connection this way. */
+    @Test
+    void missingConnectionToAnotherServer_refunds() {
+        assertRefunded(transferWith(Store.DATABASE, Booking.ATOMIC, () -> sql.execute(raise("08003"))));
+    }
+
+    @Test
+    void statementAlwaysOutlastsTheSocketTimeout_refundsAtTheFifthLoss() {
+        serve(
+                Store.SHARED,
+                (key, isFirst) -> unchecked(() -> {
+                    try (Connection connection = database.getConnection()) {
+                        Program.run(connection, "update account set entries = entries + 1");
+                        connection.setNetworkTimeout(Runnable::run, 50);
+                        Program.run(connection, "select pg_sleep(1)");
+                    }
+                }));
+        assertThat(transfer(Booking.ATOMIC)).isEqualTo(RunState.FAILED);
+        assertThat(steps).containsExactly("charge a", "book a", "book a", "book a", "book a", "book a", "refund a");
+        assertEntries(0);
     }
 
     @Test

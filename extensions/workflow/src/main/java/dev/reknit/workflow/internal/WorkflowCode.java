@@ -17,6 +17,11 @@ public enum WorkflowCode implements Condition {
     WORKFLOW_FAILED(Severity.WARN, "background run failed", "workflow key reason", "inspect it with reknit runs"),
     WORKFLOW_STORE_FAILED(
             Severity.WARN, "workflow store failed, runs resume when it recovers", "store reason", "check the store"),
+    WORKFLOW_STEP_REPEATED(
+            Severity.WARN,
+            "atomic step runs again after a conflict or a connection failure",
+            "workflow key step reason",
+            "if this recurs, check the database and the step's SQL"),
     WORKFLOW_STORE_RESTORED(
             Severity.WARN,
             "unfinished runs are paused because the store was restored or copied",

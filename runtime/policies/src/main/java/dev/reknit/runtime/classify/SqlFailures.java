@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * method must contain the whole transaction.
  *
  * <p>A failure to get a connection, also at a connection limit, is {@linkplain Verdict#NOT_EXECUTED not executed}. A
- * lost connection or transaction, a failed reconnection inside a statement or commit, and a timeout are {@linkplain
+ * lost connection or transaction, a failed reconnection on an open connection, and a timeout are {@linkplain
  * Verdict#TRANSIENT transient}. A deadlock or serialization failure is a {@linkplain Verdict#CONFLICT conflict}.
  * Constraint violations, invalid data and syntax errors are answers. Where MySQL and MariaDB report only a general
  * state, their error code decides.
@@ -41,10 +41,6 @@ public final class SqlFailures implements Classifier {
         }
         if (!(STATE.read(failure) instanceof String state)) {
             return null;
-        }
-        // MariaDB's driver has reconnected. Unless it reports a lost transaction, the request may have committed.
-        if (state.equals("25S03") && !String.valueOf(failure.getMessage()).endsWith("was lost")) {
-            return IN_DOUBT;
         }
         return switch (SqlCondition.of(state, CODE.readInt(failure))) {
             case NOT_CONNECTED, CONNECTION_LIMIT ->

@@ -3,9 +3,9 @@ package dev.reknit.runtime.internal;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes that a JDBC driver has tried to connect again inside a statement or a commit. If that fails, the drivers
- * of MySQL and MariaDB throw only the new failure, which looks like a connection that was refused at the start. Only
- * the stack trace tells the two apart. Callers use the result solely to withhold a repetition.
+ * Recognizes that a JDBC driver has tried to connect again inside a method of a connection or statement. If that
+ * fails, the drivers of MySQL and MariaDB throw only the new failure, which looks like a connection that was refused at
+ * the start. Only the stack trace tells the two apart. Callers use the result solely to withhold a repetition.
  */
 public final class Reconnections {
     private static final int MAX_CAUSES = 20;
@@ -16,6 +16,9 @@ public final class Reconnections {
     /** The JDBC methods that can commit, and the rollback, whose exception often replaces that of a commit. */
     private static final Pattern REQUEST =
             Pattern.compile("(Connection|Statement|\\$Proxy)[^.]*\\.(commit|rollback|setAutoCommit|execute\\w*)$");
+
+    /** Any method of a connection or statement. Drivers and pools also call some while they open a connection. */
+    private static final Pattern USE = Pattern.compile("((Connection|Statement)(Impl)?|\\$Proxy\\d+)\\.\\w+$");
 
     private static final Pattern CONNECT = Pattern.compile("[cC]onnect[^.]*$");
 
@@ -34,6 +37,7 @@ public final class Reconnections {
 
     private static boolean connectsInsideRequest(StackTraceElement[] frames) {
         boolean connects = false;
+        boolean isInUse = false;
         for (StackTraceElement each : frames) {
             String method = each.getClassName() + "." + each.getMethodName();
             if (OPEN.matcher(method).find()) {
@@ -42,8 +46,9 @@ public final class Reconnections {
             if (REQUEST.matcher(method).find()) {
                 return connects;
             }
+            isInUse |= connects && USE.matcher(method).find();
             connects |= CONNECT.matcher(method).find();
         }
-        return false;
+        return isInUse;
     }
 }

@@ -19,12 +19,15 @@ public enum SqlCondition {
     CONNECTION_LIMIT("53300 #1040 #1203 #1226"),
     /** A connection has failed, before or after a request. The codes are Connector/J's for a lack of hosts. */
     CONNECTION_FAILED("08 90067 90098 90121 #1000001 #1000002"),
-    /** An open session has ended. With 25S03, MariaDB's driver has already replaced it. */
-    SESSION_LOST("08003 08006 08S02 25S03 57P01 57P02 57P05 #1927 #4031"),
+    /** An open session has ended. */
+    SESSION_LOST("08003 08006 08S02 57P01 57P02 57P05 #1927 #4031"),
     /** The server has ended a session because its transaction was idle or open for too long. */
     TRANSACTION_EXPIRED("25P03 25P04"),
-    /** The driver does not know whether the request took effect. */
-    OUTCOME_UNKNOWN("08007 40003"),
+    /**
+     * The driver does not know whether the request took effect. With 25S03, MariaDB's driver has replaced a lost
+     * session; it may report a lost transaction although that has committed.
+     */
+    OUTCOME_UNKNOWN("08007 25S03 40003"),
     /** A timeout or an operator has cancelled the request. */
     CANCELLED("57 70 HYT00 HYT01"),
     /** The server lacks disk space or memory, or its operating system has failed. */

@@ -20,16 +20,22 @@ public final class TransactionFailures {
         boolean holds(@Nullable Object files);
     }
 
-    /**
-     * Where and why a transaction has failed.
-     *
-     * @param isOutage false for a deadlock or a serialization failure
-     */
-    public record Origin(Source source, boolean isOutage) {}
+    /** Why a transaction has failed. */
+    public enum Reason {
+        /** A deadlock or a serialization failure. */
+        CONFLICT,
+        /** There was no working connection to begin with. */
+        NO_CONNECTION,
+        /** A statement has lost the connection, through an outage or through the transaction's own doing. */
+        LOST_CONNECTION
+    }
+
+    /** Where and why a transaction has failed. */
+    public record Origin(Source source, Reason reason) {}
 
     /** Records an exception, for as long as it is reachable. */
-    public static void add(Throwable failure, Source source, boolean isOutage) {
-        ALL.put(failure, new Origin(source, isOutage));
+    public static void add(Throwable failure, Source source, Reason reason) {
+        ALL.put(failure, new Origin(source, reason));
     }
 
     /** Returns the origin of an exception, regardless of its causes; null if it has not been recorded. */

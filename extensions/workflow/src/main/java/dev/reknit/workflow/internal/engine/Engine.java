@@ -16,6 +16,7 @@ import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.RunOwner;
+import dev.reknit.workflow.internal.execution.StepRepeats;
 import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.operator.Monitoring;
@@ -69,6 +70,7 @@ public final class Engine implements RunOwner {
     public final Map<String, Served> served = new ConcurrentHashMap<>();
 
     private final Set<Operation> warnedSteps = ConcurrentHashMap.newKeySet();
+    private final StepRepeats stepRepeats = new StepRepeats();
 
     /** Null unless a test controls the time. */
     public final @Nullable Simulation simulation;
@@ -491,6 +493,11 @@ public final class Engine implements RunOwner {
     @Override
     public TestSupport tests() {
         return tests;
+    }
+
+    @Override
+    public StepRepeats stepRepeats() {
+        return stepRepeats;
     }
 
     @Override

@@ -20,6 +20,8 @@ public interface RunOwner {
 
     TestSupport tests();
 
+    StepRepeats stepRepeats();
+
     /**
      * Releases a run, either now or once the store is available again. Returns false if the run has ended or has
      * another owner.

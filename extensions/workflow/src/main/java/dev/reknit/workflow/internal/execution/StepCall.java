@@ -433,23 +433,13 @@ public final class StepCall implements DurableAttempts {
         execution.haltIfOutage(failure instanceof TimeoutException ? attemptFailure : null);
         execution.haltIfOutage(failure);
         execution.haltUnlessRecordable(failure);
-        if (operation.atomic && isTransientRollback(failure)) {
-            throw execution.suspendWithDelay(failure);
+        if (operation.atomic) {
+            execution.engine.stepRepeats().haltIfTransient(execution, operation.stepName(), failure);
         }
         if (isUndoCall()) {
             throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
         }
         return execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
-    }
-
-    /**
-     * Returns whether the step's own transaction has met a conflict, or an outage of the store's database. A step of a
-     * shared run can only commit in that database, so there a conflict in another one is the step's outcome too.
-     */
-    private boolean isTransientRollback(Throwable failure) {
-        RunStore store = execution.engine.store();
-        return CommitFailures.ofOwnTransaction(failure)
-                .anyMatch(each -> (!each.isOutage() && !store.isShared()) || store.isReachedBy(each.source()));
     }
 
     /** Warns once for each step that changes its arguments, since a replay does not repeat that change. */
