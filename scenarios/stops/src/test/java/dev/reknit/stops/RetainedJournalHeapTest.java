@@ -10,6 +10,7 @@ import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.history.Timeline;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Stores;
@@ -76,6 +77,7 @@ class RetainedJournalHeapTest {
 
             assertThat(records).as("the journal is retained").hasValueGreaterThan(sessions);
             assertThat(entries).hasValueLessThan(2 * LIVE);
+            assertThat(Timeline.ofPresent(view).objects()).hasSizeLessThan(2 * LIVE);
             Holdings holdings = Holdings.of(view);
             assertThat(holdings).extracting("names", MAP).hasSizeLessThan(2 * LIVE);
         }
@@ -108,7 +110,7 @@ class RetainedJournalHeapTest {
         String prefix = "-Dreknit.store.default.";
 
         run(smallHeap()
-                .options(prefix + "folder=" + folder.resolve("store"), prefix + "ship.to=" + folder.resolve("site"))
+                .options(prefix + "folder=" + folder.resolve("store"))
                 .options(prefix + "backup.to=" + backups, prefix + "backup.every=1h")
                 .main(Service.class, sessions));
         run(smallHeap().main(dev.reknit.cli.Reknit.class, "restore", backups, "--to", restored));

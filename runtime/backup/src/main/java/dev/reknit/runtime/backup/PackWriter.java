@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class PackWriter implements AutoCloseable {
     private static final int MAX_QUEUED_CHUNKS = 4_096;
 
-    private static final int MAX_QUEUED_BYTES =
-            2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.maxBytes();
+    /** Two chunks for each thread, if the heap allows that. */
+    private static final int MAX_QUEUED_BYTES = (int) Math.min(
+            2L * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.maxBytes(),
+            Runtime.getRuntime().maxMemory() / 32);
+
     private static final int CHUNK_RECORD = 1;
     private static final int INDEX_RECORD = 2;
     private static final ChunkId NO_CHUNK = new ChunkId(0, 0, 0, 0);

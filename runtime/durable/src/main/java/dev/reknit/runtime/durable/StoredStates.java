@@ -79,7 +79,9 @@ public final class StoredStates {
      */
     public StoredStates(Store store, Instant time, long position, @Nullable Identity only) {
         this.time = time;
-        this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
+        this.timeline = only == null && position == Long.MAX_VALUE && time.equals(Instant.MAX)
+                ? Timeline.ofPresent(store)
+                : new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
         // If the moment reaches the end of the log, do not stop there: a damaged log may end before the newest file.
         boolean endsWithinLog = timeline.last() < store.durable();
         this.last = endsWithinLog ? timeline.last() : Math.min(position, BEFORE_UNDECIDED);

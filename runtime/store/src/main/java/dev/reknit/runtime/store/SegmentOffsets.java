@@ -1,28 +1,32 @@
 package dev.reknit.runtime.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
-/** A sparse index from the positions in one segment to their offsets. Thread-safe. */
+/**
+ * A sparse index from the positions in one segment to their offsets. The fine index takes up to 3 % of the segment's
+ * size, and a journal that is retained for backups can be much larger than the heap. So the garbage collector may drop
+ * it, and reads then use a coarse one. Thread-safe.
+ */
 final class SegmentOffsets {
     /** The approximate maximum number of bytes of other records that are read along with one record. */
     private static final int SPAN = 512;
 
+    private static final int COARSE_SPAN = 16 << 10;
+
     private final long first;
 
-    /** For each index entry, the position of its record relative to {@code first}; {@code offsets} has its offset. */
     @GuardedBy("this")
-    private int[] records = new int[16];
+    private final SoftReference<Entries> fine = new SoftReference<>(new Entries(SPAN));
 
     @GuardedBy("this")
-    private int[] offsets = new int[16];
-
-    @GuardedBy("this")
-    private int entryCount;
+    private final Entries coarse = new Entries(COARSE_SPAN);
 
     @GuardedBy("this")
     private int recordCount;
@@ -39,14 +43,11 @@ final class SegmentOffsets {
 
     /** Notes the next record by its size in the file. */
     synchronized void add(int bytes) {
-        if (entryCount == 0 || end + bytes - offsets[entryCount - 1] > SPAN) {
-            if (entryCount == records.length) {
-                records = Arrays.copyOf(records, 2 * entryCount);
-                offsets = Arrays.copyOf(offsets, 2 * entryCount);
-            }
-            records[entryCount] = recordCount;
-            offsets[entryCount++] = end;
+        Entries kept = fine.get();
+        if (kept != null) {
+            kept.add(recordCount, end, bytes);
         }
+        coarse.add(recordCount, end, bytes);
         recordCount++;
         end += bytes;
     }
@@ -71,19 +72,54 @@ final class SegmentOffsets {
 
     /** Returns the offset of a record at or shortly before a position. */
     synchronized int floor(long position) {
-        return position - first >= recordCount || entryCount == 0 ? end : offsets[mark(position)];
+        Entries best = best();
+        return position - first >= recordCount || best.count == 0 ? end : best.offsets[mark(best, position)];
     }
 
     /** Returns an offset shortly after the record at a position. */
     synchronized int ceiling(long position) {
-        int next = mark(position) + 1;
-        return next < entryCount ? offsets[next] : end;
+        Entries best = best();
+        int next = mark(best, position) + 1;
+        return next < best.count ? best.offsets[next] : end;
+    }
+
+    /** Drops the fine index, as the garbage collector may. */
+    synchronized void coarsen() {
+        fine.clear();
     }
 
     @GuardedBy("this")
-    private int mark(long position) {
-        int found =
-                Arrays.binarySearch(records, 0, entryCount, (int) Math.max(0, Math.min(recordCount, position - first)));
+    private Entries best() {
+        return Objects.requireNonNullElse(fine.get(), coarse);
+    }
+
+    @GuardedBy("this")
+    private int mark(Entries in, long position) {
+        int record = (int) Math.max(0, Math.min(recordCount, position - first));
+        int found = Arrays.binarySearch(in.records, 0, in.count, record);
         return found >= 0 ? found : -found - 2;
+    }
+
+    /** For each entry, the position of its record relative to the segment's first, and its offset. */
+    private static final class Entries {
+        private final int span;
+        int[] records = new int[4];
+        int[] offsets = new int[4];
+        int count;
+
+        Entries(int span) {
+            this.span = span;
+        }
+
+        void add(int record, int offset, int bytes) {
+            if (count == 0 || offset + bytes - offsets[count - 1] > span) {
+                if (count == records.length) {
+                    records = Arrays.copyOf(records, 2 * count);
+                    offsets = Arrays.copyOf(offsets, 2 * count);
+                }
+                records[count] = record;
+                offsets[count++] = offset;
+            }
+        }
     }
 }

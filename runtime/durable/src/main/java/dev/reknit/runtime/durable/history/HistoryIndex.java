@@ -57,8 +57,12 @@ final class HistoryIndex {
     /** The checkpoints whose last records have not been read yet, by object number. */
     private final Map<Long, ObjectHistory.Logged> incomplete = new HashMap<>();
 
+    /** Whether no past state is needed, so that a removed object is dropped if the packs cover its tombstone. */
+    private final boolean isOfPresent;
+
     /** Creates an index of all objects, or only of the given one. */
-    HistoryIndex(@Nullable Identity only) {
+    HistoryIndex(@Nullable Identity only, boolean isOfPresent) {
+        this.isOfPresent = isOfPresent;
         // A renamed object keeps its key.
         this.isIndexed = each -> only == null || Objects.equals(each.key(), only.key());
         this.indexesAll = only == null;
@@ -213,7 +217,15 @@ final class HistoryIndex {
     private void noteEntry(
             long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
         if (entry == null) {
-            register(identity, NO_NUMBER).addRemoval(position); // An item without an entry is a tombstone.
+            ObjectHistory removed = register(identity, NO_NUMBER); // An item without an entry is a tombstone.
+            removed.addRemoval(position);
+            if (isOfPresent
+                    && position <= packs.position()
+                    && !removed.hasFiles()
+                    && removed.names().size() == 1) {
+                byName.remove(identity);
+                removed.numbers().forEach(number -> byNumber.remove(number, removed));
+            }
             return;
         }
         for (String each : entry.formerNames()) {

@@ -159,6 +159,10 @@ public final class ObjectHistory {
         return numbers;
     }
 
+    boolean hasFiles() {
+        return !files.isEmpty();
+    }
+
     void addJournalBytes(long bytes) {
         journalBytes += bytes;
     }

@@ -106,12 +106,30 @@ public final class Timeline {
             long backupEnd,
             @Nullable Identity only,
             long limit) {
+        this(stores, moment, backupFiles, backupEnd, only, limit, new HistoryIndex(only, /* isOfPresent= */ false));
+    }
+
+    /** Returns the timeline for the latest states. It omits the objects that were removed before the packs. */
+    public static Timeline ofPresent(Store store) {
+        Moment latest = new Moment(ANY_TIME, Long.MAX_VALUE);
+        HistoryIndex index = new HistoryIndex(/* only= */ null, /* isOfPresent= */ true);
+        return new Timeline(List.of(store), latest, Set.of(), 0, /* only= */ null, Long.MAX_VALUE, index);
+    }
+
+    private Timeline(
+            List<Store> stores,
+            Moment moment,
+            Set<String> backupFiles,
+            long backupEnd,
+            @Nullable Identity only,
+            long limit,
+            HistoryIndex index) {
         this.stores = stores;
         this.moment = moment;
         this.backupFiles = backupFiles;
         this.backupEnd = backupEnd;
         this.journal = new JoinedJournal(stores);
-        this.index = new HistoryIndex(only);
+        this.index = index;
         this.last = Math.min(
                 Math.min(moment.position(), limit),
                 stores.get(stores.size() - 1).durable());
