@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.reknit.Atomic;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.LockTimeoutException;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
@@ -130,6 +132,44 @@ class PostponedCheckpointsTest {
                     .singleElement()
                     .asString()
                     .contains("slow", "checkout", "60");
+        }
+    }
+
+    @Atomic
+    static void settle(Cart cart, Runnable bank) {
+        cart.add("settled");
+        bank.run();
+    }
+
+    @Test
+    void transactionThatOutlastsSeveralCheckpoints_isReportedAfterAMinute() {
+        VirtualTime time = VirtualTime.manual();
+        Environment environment = new Environment(time, time, null);
+        RecordedEvents events = new RecordedEvents();
+        environment.add(events);
+        try (Environment.Binding bound = environment.bind()) {
+            Reknit.configuration().set("reknit.store.default.folder", folder.toString());
+            Cart cart = Cart.get("slow");
+            try (HangingCalls hanging = new HangingCalls()) {
+                var unused = hanging.start(bank -> settle(cart, bank));
+                CompletableFuture<?> first = Checkpoints.request(cart);
+                Checkpoints.checkpoint(Cart.get("other")); // Follows the first attempt.
+                time.advance(Duration.ofSeconds(60));
+                assertThat(first)
+                        .failsWithin(PATIENCE)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(LockTimeoutException.class);
+
+                var unusedRepetition = Checkpoints.request(cart);
+
+                eventually().until(() -> events.codes().contains("CHECKPOINT_DELAYED"));
+            } finally {
+                Reknit.shutdown();
+            }
+            assertThat(events.withCode(StoreCode.CHECKPOINT_DELAYED))
+                    .singleElement()
+                    .asString()
+                    .contains("settle");
         }
     }
 

@@ -76,7 +76,7 @@ public final class InstanceLock extends ReentrantLock {
     /** How long {@link #tryLockAhead} waits for the running call. */
     private static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** How often a call that gives way checks whether the reservation has ended. */
+    /** The first pause of a call that gives way. The pauses double, up to {@link #AHEAD_NANOS}. */
     private static final long RESERVED_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** The time limit that {@link Residence#enter} receives for a call outside a transaction. */
@@ -457,20 +457,31 @@ public final class InstanceLock extends ReentrantLock {
     /** Acquires the lock before any call that waits for it, unless the running call goes on for some milliseconds. */
     @Internal
     public boolean tryLockAhead() {
+        return tryLockAhead(/* sharers= */ 1);
+    }
+
+    /** As {@link #tryLockAhead()}, but divides the wait among some tasks, unless the lock is {@link #reserve reserved}. */
+    @Internal
+    public boolean tryLockAhead(int sharers) {
         boolean isLocked = super.tryLock();
+        Handover waiting = isLocked ? handover : handover();
+        if (waiting == null) {
+            return true;
+        }
+        boolean wasReserved = waiting.isReserved(); // Then the owner is about to release the lock.
         try {
-            if (!isLocked) {
-                reserve();
-                isLocked = super.tryLock(AHEAD_NANOS, TimeUnit.NANOSECONDS);
+            if (!isLocked && !wasReserved) {
+                waiting.reserve(CHECK_INTERVAL_NANOS);
             }
+            isLocked =
+                    isLocked || super.tryLock(wasReserved ? AHEAD_NANOS : AHEAD_NANOS / sharers, TimeUnit.NANOSECONDS);
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
         }
-        Handover waiting = handover;
-        if (waiting != null) {
+        if (isLocked || !wasReserved) {
             waiting.endReservation();
-            runActions(waiting);
         }
+        runActions(waiting);
         return isLocked;
     }
 
@@ -497,10 +508,10 @@ public final class InstanceLock extends ReentrantLock {
         return false;
     }
 
-    /** Makes calls give way for a short time, until the next {@link #tryLockAhead}. */
+    /** Makes calls give way until the next {@link #tryLockAhead}, but at most for some time. */
     @Internal
-    public void reserve() {
-        handover().reserve();
+    public void reserve(long nanos) {
+        handover().reserve(nanos);
     }
 
     private synchronized Handover handover() {
@@ -522,8 +533,12 @@ public final class InstanceLock extends ReentrantLock {
             if (handover == null || !givesWay(handover)) {
                 return true;
             }
-            LockSupport.parkNanos(Math.min(left, RESERVED_PAUSE_NANOS));
-            left = end - System.nanoTime();
+            for (long pause = RESERVED_PAUSE_NANOS;
+                    left > 0 && handover.isReserved();
+                    pause = Math.min(2 * pause, AHEAD_NANOS)) {
+                LockSupport.parkNanos(Math.min(left, pause));
+                left = end - System.nanoTime();
+            }
             if (left <= 0) {
                 break;
             }

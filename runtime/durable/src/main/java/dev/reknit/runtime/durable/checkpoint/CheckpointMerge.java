@@ -79,7 +79,8 @@ final class CheckpointMerge {
         CheckpointHeader header = newest.header().asFull();
         merge.keep(header.root()); // Keeps all that is reachable from the durable object.
         if (!store.writer()
-                .tryLockWhileIdle(object.lock(), MIN_WAIT_NANOS, store.isStopping() ? MIN_WAIT_NANOS : MAX_WAIT_NANOS)) {
+                .tryLockWhileIdle(
+                        object.lock(), MIN_WAIT_NANOS, store.isStopping() ? MIN_WAIT_NANOS : MAX_WAIT_NANOS)) {
             return null;
         }
         forgetUnreachableAndUnlock();

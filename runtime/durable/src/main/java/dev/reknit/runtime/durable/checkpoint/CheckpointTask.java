@@ -154,7 +154,8 @@ final class CheckpointTask implements ObjectTask {
             }
         }
         long start = clock.nanoTime();
-        if (!store.writer().tryLockWhileIdle(object.lock(), /* minNanos= */ 0, store.isStopping() ? 0 : IDLE_WAIT_NANOS)) {
+        if (!store.writer()
+                .tryLockWhileIdle(object.lock(), /* minNanos= */ 0, store.isStopping() ? 0 : IDLE_WAIT_NANOS)) {
             return false;
         }
         if (!object.isReady()) { // The call that held the lock may have closed the object.
@@ -399,7 +400,7 @@ final class CheckpointTask implements ObjectTask {
                     () -> object.isReady() && journal.forCheckpoint().finishFileStep();
             boolean continues = true;
             while (continues) {
-                continues = journal.betweenCalls(step);
+                continues = object.store().writer().isBetweenCalls(object.lock()) && journal.betweenCalls(step);
             }
         });
     }

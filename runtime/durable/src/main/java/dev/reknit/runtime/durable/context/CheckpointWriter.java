@@ -12,9 +12,9 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,9 @@ public final class CheckpointWriter {
 
     private final Executor executor;
     private final PostponedTasks postponed = new PostponedTasks();
-    private final Queue<Submitted> resumed = new ConcurrentLinkedQueue<>();
+
+    /** The oldest first, so that no object misses its turn for ever if many calls end at once. */
+    private final Queue<Submitted> resumed = new PriorityBlockingQueue<>(1);
 
     /** The number of tasks that wait for the thread. */
     private final AtomicInteger queued = new AtomicInteger();
@@ -120,7 +122,7 @@ public final class CheckpointWriter {
         long began = System.nanoTime();
         // The threads of another executor also serve other writers, whose tasks are not counted here.
         long idleNanos = executor instanceof ThreadPoolExecutor ? maxNanos : Math.min(maxNanos, PAUSE_NANOS);
-        while (!lock.tryLockAhead()) {
+        while (!lock.tryLockAhead(Math.max(0, queued.get()) + 1)) {
             if (System.nanoTime() - began >= (queued.get() > 0 ? minNanos : idleNanos)) {
                 return false;
             }
@@ -238,12 +240,14 @@ public final class CheckpointWriter {
     }
 
     /** A queued task and its future. {@link CheckpointWriter#await} recognizes it, to wait with deadlock detection. */
-    private final class Submitted extends CompletableFuture<@Nullable Void> implements PostponedTasks.Task {
+    private final class Submitted extends CompletableFuture<@Nullable Void>
+            implements PostponedTasks.Task, Comparable<Submitted> {
         /**
          * Cleared before the future completes, because a caller may then wait for the task's object to be collected.
          */
         private final AtomicReference<@Nullable ObjectTask> task;
 
+        private final long submittedAt = System.nanoTime();
         private volatile @Nullable ObjectContext object;
         private volatile boolean isPostponed;
 
@@ -286,6 +290,11 @@ public final class CheckpointWriter {
             }
             postponed.add(Objects.requireNonNull(object), this);
             return false;
+        }
+
+        @Override
+        public int compareTo(Submitted other) {
+            return Long.signum(submittedAt - other.submittedAt);
         }
 
         @Override

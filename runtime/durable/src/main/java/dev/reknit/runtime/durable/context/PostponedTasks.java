@@ -10,7 +10,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /**
  * The tasks of a {@link CheckpointWriter} that have met a running call. The end of that call resumes them. Until then,
@@ -19,6 +18,11 @@ import java.util.function.Predicate;
 final class PostponedTasks {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long WARNING_SECONDS = 60;
+
+    /** How long the next call gives way. If the writer is later, the task waits for the end of that call. */
+    private static final long RESERVED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long RESERVED_AT_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Changed only under this object's monitor. */
     private final Map<ObjectContext, Delay> delays = new ConcurrentHashMap<>();
@@ -33,7 +37,7 @@ final class PostponedTasks {
         void resume();
     }
 
-    /** The tasks that wait for one call. */
+    /** The tasks that wait for one call. It lasts as long as the call, even if they give up and are repeated. */
     private static final class Delay {
         final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
         final long since;
@@ -47,31 +51,36 @@ final class PostponedTasks {
     void add(ObjectContext object, Task task) {
         synchronized (this) {
             scheduleCheck();
+            boolean isKnown = delays.containsKey(object);
             delays.computeIfAbsent(object, any -> new Delay(now(object))).tasks.add(task);
+            if (isKnown) {
+                return;
+            }
         }
         object.lock().atEndOfCall(() -> {
             // A shared object's task needs the row first, which the next call may have locked already.
             if (has(object) && !object.isMovable()) {
-                object.lock().reserve();
+                object.lock().reserve(object.store().isStopping() ? RESERVED_AT_STOP_NANOS : RESERVED_NANOS);
             }
-            resume(object, any -> true);
+            resume(object, /* isCallOver= */ true);
         });
     }
 
     boolean has(ObjectContext object) {
-        return delays.containsKey(object);
+        Delay delay = delays.get(object);
+        return delay != null && !delay.tasks.isEmpty();
     }
 
-    private synchronized void resume(ObjectContext object, Predicate<Task> isDue) {
+    private synchronized void resume(ObjectContext object, boolean isCallOver) {
         Delay delay = delays.get(object);
         if (delay != null) {
             for (Task each : delay.tasks) {
-                if (isDue.test(each)) {
+                if (isCallOver || each.isOverdue()) {
                     each.resume();
                     delay.tasks.remove(each);
                 }
             }
-            if (delay.tasks.isEmpty()) {
+            if (delay.tasks.isEmpty() && (isCallOver || object.state() == ObjectState.CLOSED)) {
                 delays.remove(object);
             }
         }
@@ -87,8 +96,7 @@ final class PostponedTasks {
 
     private void check() {
         for (ObjectContext each : List.copyOf(delays.keySet())) {
-            boolean isFree = !each.lock().isLocked(); // The call may have lacked the heap or stack to resume them.
-            resume(each, task -> isFree || task.isOverdue());
+            resume(each, !each.lock().isLocked()); // An ended call may have lacked the heap or stack to do that.
             warnIfLate(each);
         }
         synchronized (this) {
@@ -102,7 +110,7 @@ final class PostponedTasks {
     private void warnIfLate(ObjectContext object) {
         Delay delay = delays.get(object);
         long seconds = delay == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(now(object) - delay.since);
-        if (delay != null && !delay.isReported && seconds >= WARNING_SECONDS) {
+        if (delay != null && !delay.isReported && has(object) && seconds >= WARNING_SECONDS) {
             delay.isReported = true;
             object.store()
                     .report(StoreCode.CHECKPOINT_DELAYED, object, object.lock().runningCall(), seconds);

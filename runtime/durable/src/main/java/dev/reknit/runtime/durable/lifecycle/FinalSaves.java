@@ -61,9 +61,8 @@ final class FinalSaves {
     void finish() {
         for (int rounds = 1; !round.isEmpty(); rounds++) {
             requested.values().forEach(CompletableFuture::join);
-            request(round.stream()
-                    .filter(rounds < MAX_ROUNDS ? this::needsSave : any -> false)
-                    .toList());
+            boolean repeats = rounds < MAX_ROUNDS && !store.isPastStopDeadline();
+            request(repeats ? round.stream().filter(this::needsSave).toList() : List.of());
         }
     }
 

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state.locks;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Passes an object's lock from a call to background work, without a thread that waits for the call. The work leaves an
@@ -10,9 +9,6 @@ import java.util.concurrent.TimeUnit;
  * taking the lock before the work does. Thread-safe.
  */
 public final class Handover {
-    /** The longest time for which calls give way. If the work is later, it waits for the end of another call. */
-    private static final long RESERVATION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     private final Queue<Runnable> actions = new ConcurrentLinkedQueue<>();
 
     /** The value of {@link System#nanoTime} at which the reservation expires; 0 if there is none. */
@@ -38,8 +34,8 @@ public final class Handover {
         }
     }
 
-    public void reserve() {
-        reservedUntil = (System.nanoTime() + RESERVATION_NANOS) | 1;
+    public void reserve(long nanos) {
+        reservedUntil = (System.nanoTime() + nanos) | 1;
     }
 
     public void endReservation() {
