@@ -157,7 +157,9 @@ public final class LoggedObject {
     public synchronized void carried(long position, int type, ByteBuffer data) {
         if (type == RecordType.ABORT) {
             noteAbort(position, ((JournalRecord.Abort) JournalRecord.read(position, type, data)).target());
-        } else if (type == RecordType.COMMIT || type == RecordType.CHECKPOINT) {
+        } else if (type == RecordType.COMMIT
+                || (type == RecordType.CHECKPOINT
+                        && LoggedPart.read(data.duplicate()).isLast())) {
             lastSavedState = Math.max(lastSavedState, position);
         }
         LAST.lazySet(this, Math.max(last, position));

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.pack;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
@@ -117,9 +118,14 @@ public record PackedObject(
 
     /** Returns whether the entry has the creation of the object, and no change. */
     public boolean isOnlyDeclared() {
-        return image == null
-                && isSelfContained()
-                && records.stream().allMatch(each -> each.type == RecordType.DECLARATION);
+        return image == null && isSelfContained() && records.stream().noneMatch(PackedObject::isChange);
+    }
+
+    /** A logged checkpoint counts from its last part, which a crash may have torn off. */
+    private static boolean isChange(Carried record) {
+        return record.type == RecordType.CHECKPOINT
+                ? LoggedPart.read(record.data.duplicate()).isLast()
+                : record.type != RecordType.DECLARATION;
     }
 
     /** Passes the carried records after a position to a reader. */
