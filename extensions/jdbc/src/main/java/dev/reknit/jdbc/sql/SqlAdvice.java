@@ -39,7 +39,7 @@ public final class SqlAdvice {
             if (each instanceof SQLTransientException || each instanceof SQLRecoverableException) {
                 return true;
             }
-            if (each instanceof SQLException sql && (condition(sql).isTransient() || isLostRace(sql))) {
+            if (each instanceof SQLException sql && (condition(sql).isTemporary() || isLostRace(sql))) {
                 return true;
             }
         }

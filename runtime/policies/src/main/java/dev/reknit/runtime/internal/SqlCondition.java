@@ -101,7 +101,7 @@ public enum SqlCondition {
     }
 
     /** Returns whether the same operation may succeed later. */
-    public boolean isTransient() {
+    public boolean isTemporary() {
         return switch (this) {
             case CANCELLED, RESOURCE_FAILURE, READ_ONLY, CONFLICT, LOCK_UNAVAILABLE, TEMPORARILY_REJECTED -> true;
             default -> isConnectionFailure();
