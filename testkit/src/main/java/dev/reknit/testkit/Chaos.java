@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each fault counts attempts across all methods that it matches. If several faults hit one attempt, their delays add
  * up, and then it hangs or fails. A fault applies to the calls that begin after it is installed, until the test ends.
- * Thread-safe.
+ * A failed attempt has changed nothing, so test rollbacks with {@link Rollbacks}. Thread-safe.
  */
 public final class Chaos {
     private final Environment environment;

@@ -255,6 +255,12 @@ public final class AtomicGate {
          */
         public void succeeded(@Nullable Object result) {
             try {
+                scope.bodyReturned();
+            } catch (Throwable failure) {
+                failed(failure);
+                throw failure;
+            }
+            try {
                 if (CopyRules.isCopied(result)) {
                     // The untracked result may be a part of any of the locked objects.
                     unit.forEachLock(each -> each.returned(result));

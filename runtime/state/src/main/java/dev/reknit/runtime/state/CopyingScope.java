@@ -73,6 +73,10 @@ abstract class CopyingScope extends Scope {
     @Nullable
     ScopeCaches caches;
 
+    /** Checks a rollback against deep copies; null except in verification mode and in a {@link RollbackTrial}. */
+    @Nullable
+    RollbackCheck check;
+
     CopyingScope(UndoLog log, int depth) {
         this.log = log;
         this.depth = depth;
@@ -83,6 +87,13 @@ abstract class CopyingScope extends Scope {
 
     /** Returns the receiver of the call; null if the method is static. */
     abstract @Nullable Object receiver();
+
+    @Override
+    public void bodyReturned() {
+        if (check != null) {
+            check.bodyReturned();
+        }
+    }
 
     // ---- taking snapshots
 

@@ -79,10 +79,6 @@ public final class LogScope extends CopyingScope {
     /** For a savepoint, the listener of the call in which it was set. */
     private @Nullable CommitListener inheritedListener;
 
-    /** Checks that a rollback has restored the state; null except in verification mode. */
-    @Nullable
-    RollbackCheck check;
-
     // ---- the state of the log when the scope opened
 
     private int startPosition;
@@ -146,9 +142,8 @@ public final class LogScope extends CopyingScope {
     Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         try {
             HeapReserve.renew();
-            if (Verification.isOn()) {
-                check = new RollbackCheck(this);
-                check.expect(plan, arguments, /* isAtomic= */ lock == null);
+            if (Verification.isEnabledAnywhere) {
+                check = RollbackCheck.open(this, plan, arguments, /* isAtomic= */ lock == null);
             }
             opening = true;
             copyRoots(plan, self, arguments);
@@ -268,6 +263,7 @@ public final class LogScope extends CopyingScope {
         CheckpointPlan called = Objects.requireNonNull(plan);
         try {
             endNestedScopes();
+            bodyReturned();
             if (rejectsOrThrows(called, result)) {
                 undoAndPublish(called, null);
                 return;
@@ -342,6 +338,7 @@ public final class LogScope extends CopyingScope {
     private void endNestedScopesOrFail() {
         try {
             endNestedScopes();
+            bodyReturned();
             if (log.unit() == null) { // A transaction checks at its commit.
                 log.failedRollback.checkCommit(/* unit= */ null);
             }
@@ -451,7 +448,8 @@ public final class LogScope extends CopyingScope {
     private void undoIfPlanSelects(Throwable failure) {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
-            if (log.failedRollback.isPendingIn(this) || plan.rollsBackOn().matches(failure)) {
+            boolean isForced = log.failedRollback.isPendingIn(this) || (check != null && check.isFailedByTrial);
+            if (isForced || plan.rollsBackOn().matches(failure)) {
                 undoAndPublish(plan, failure);
             }
         } catch (Throwable broken) {

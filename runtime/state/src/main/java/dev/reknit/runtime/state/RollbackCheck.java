@@ -3,11 +3,13 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.state.verify.DeepCopy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the rollback of one call or savepoint in {@linkplain Verification verification mode}. It takes deep copies of
  * the receiver and the arguments before the call, and compares these objects with their copies after a rollback.
+ * For the call that a {@link RollbackTrial} tests, it delegates both steps to the trial.
  */
 final class RollbackCheck {
     private final LogScope scope;
@@ -17,31 +19,70 @@ final class RollbackCheck {
     @Nullable
     AssertionError mismatch;
 
+    /** The trial that tests this call in place of the verification mode; otherwise null. */
+    private @Nullable RollbackTrial trial;
+
+    /** Whether the trial has failed this call, which is then rolled back whichever exceptions its method selects. */
+    boolean isFailedByTrial;
+
     RollbackCheck(LogScope scope) {
         this.scope = scope;
+    }
+
+    /** Returns the check of a call that begins; null if it needs none. */
+    static @Nullable RollbackCheck open(
+            LogScope scope, CheckpointPlan plan, @Nullable Object @Nullable [] arguments, boolean isAtomic) {
+        List<Object> roots = new ArrayList<>();
+        if (scope.receiver() != null) {
+            roots.add(scope.receiver());
+        }
+        for (int i = 0; arguments != null && i < arguments.length; i++) {
+            Object each = arguments[i];
+            if (each != null && (plan.arguments() || (isAtomic && each instanceof Tracked))) {
+                roots.add(each);
+            }
+        }
+        RollbackCheck check = new RollbackCheck(scope);
+        RollbackTrial running = RollbackTrial.of(scope.log);
+        if (running != null && running.opening(check, scope, roots)) {
+            check.trial = running;
+        } else if (Verification.isOn()) {
+            check.expect(roots);
+        } else {
+            return null;
+        }
+        return check;
     }
 
     /**
      * Copies the state that a rollback must restore. If this call is the first of a transaction to lock a durable
      * receiver, the enclosing scopes get its copy too: the object stays locked, so their rollbacks must restore it.
      */
-    void expect(CheckpointPlan plan, @Nullable Object @Nullable [] arguments, boolean isAtomic) {
-        Object self = scope.receiver();
-        if (self != null) {
-            expected.add(Verification.copy(self));
-        }
+    private void expect(List<Object> roots) {
+        roots.forEach(each -> expected.add(Verification.copy(each)));
         boolean staysLocked = scope.log.unit() != null && scope.listener() != null && scope.heldBefore == 0;
-        for (int i = 0; staysLocked && i < scope.depth; i++) {
+        for (int i = 0; staysLocked && scope.receiver() != null && i < scope.depth; i++) {
             RollbackCheck outer = scope.log.scope(i).check;
             if (outer != null) {
-                outer.expected.addAll(expected);
+                outer.expected.add(expected.get(0));
             }
         }
-        for (int i = 0; arguments != null && i < arguments.length; i++) {
-            Object each = arguments[i];
-            if (each != null && (plan.arguments() || (isAtomic && each instanceof Tracked))) {
-                expected.add(Verification.copy(each));
-            }
+    }
+
+    /**
+     * Returns whether this is the check of a running call that encloses a scope. The transaction that a static method
+     * joins has a scope with the plan of that method, but is no call.
+     */
+    boolean isCallAround(LogScope inner) {
+        return scope.check == this && (scope.receiver() != null || scope.plan != inner.plan);
+    }
+
+    /** Throws if a trial fails the call at this point. */
+    void bodyReturned() {
+        Error failure = trial == null || isFailedByTrial ? null : trial.failure(Objects.requireNonNull(scope.plan));
+        if (failure != null) {
+            isFailedByTrial = true;
+            throw failure;
         }
     }
 
@@ -56,6 +97,10 @@ final class RollbackCheck {
     }
 
     void compare(CheckpointPlan plan, @Nullable Throwable cause) {
-        mismatch = Verification.checkRollback(plan.site(), expected, cause);
+        if (trial != null) {
+            trial.rolledBack(plan, cause);
+        } else {
+            mismatch = Verification.checkRollback(plan.site(), expected, cause);
+        }
     }
 }

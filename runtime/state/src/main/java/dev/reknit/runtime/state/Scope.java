@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,13 @@ public abstract class Scope {
         failed(new IllegalStateException("the changes were a trial"));
         return false;
     }
+
+    /**
+     * Throws if a {@link RollbackTrial} fails the call; the caller then proceeds as if the body had thrown. Needed only
+     * by code that begins to commit before it ends the scope.
+     */
+    @Internal
+    public void bodyReturned() {}
 
     /** Notes the result of a durable object's method, which the caller may change later. Does not end the scope. */
     public void returning(@Nullable Object result) {}

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
@@ -37,8 +38,12 @@ public final class Verification {
     /** The levels that {@link #enable} has set, by environment. */
     private static final Map<Environment, Level> LEVEL_OVERRIDES = new ConcurrentHashMap<>();
 
-    /** Whether any environment has verification enabled. If none has, reading this flag is the only cost of a call. */
-    private static volatile boolean isEnabledAnywhere = PROCESS_LEVEL != Level.OFF;
+    /** Whether any environment is verified, or any trial runs. If not, reading this flag is the only cost of a call. */
+    static volatile boolean isEnabledAnywhere = PROCESS_LEVEL != Level.OFF;
+
+    /** The number of running {@link RollbackTrial}s. */
+    @GuardedBy("Verification.class")
+    private static int trials;
 
     /** How much is checked. */
     public enum Level {
@@ -75,7 +80,12 @@ public final class Verification {
 
     private static synchronized void disable(Environment environment) {
         LEVEL_OVERRIDES.remove(environment);
-        isEnabledAnywhere = PROCESS_LEVEL != Level.OFF || !LEVEL_OVERRIDES.isEmpty();
+        countTrial(0);
+    }
+
+    static synchronized void countTrial(int change) {
+        trials += change;
+        isEnabledAnywhere = PROCESS_LEVEL != Level.OFF || !LEVEL_OVERRIDES.isEmpty() || trials > 0;
     }
 
     /**
@@ -89,10 +99,13 @@ public final class Verification {
 
     /**
      * Returns whether small objects of a store may be compared in full to find changes that tracking missed; false at
-     * {@link Level#STRICT}.
+     * {@link Level#STRICT}, and in a {@link RollbackTrial}.
      */
     public static boolean allowsFallbacks(Environment ofStore) {
-        return !isEnabledAnywhere || (level(ofStore) != Level.STRICT && level(Environment.current()) != Level.STRICT);
+        return !isEnabledAnywhere
+                || (level(ofStore) != Level.STRICT
+                        && level(Environment.current()) != Level.STRICT
+                        && RollbackTrial.of(UndoLog.ofThread()) == null);
     }
 
     private static Level level(Environment environment) {

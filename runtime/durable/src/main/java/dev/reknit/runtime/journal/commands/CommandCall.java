@@ -275,6 +275,12 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
     @Override
     public void succeeded(@Nullable Object result) {
+        try {
+            scope().bodyReturned();
+        } catch (Throwable failure) {
+            failed(failure);
+            throw failure;
+        }
         leave();
         if (changesStart != BODY_NOT_BEGUN) { // A new call or a replay.
             write(result);

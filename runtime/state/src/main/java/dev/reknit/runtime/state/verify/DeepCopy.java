@@ -66,6 +66,9 @@ import org.jspecify.annotations.Nullable;
  *       compared even within the internals of a library object.
  *   <li>Any other object of a foreign class. Its fields are read, and no special rule applies.
  * </ol>
+ *
+ * <p>A {@linkplain #strict strict} copy serves only to test a rollback, after which a library's internals must be as
+ * before, too.
  */
 public final class DeepCopy {
 
@@ -78,7 +81,11 @@ public final class DeepCopy {
         }
     };
 
+    /** A strict copy compares a longer array of primitives as one value, since a node for each takes much heap. */
+    private static final int MAX_PRIMITIVE_NODES = 256;
+
     private final Object root;
+    private final boolean isStrict;
 
     /** The values to use for the fields of the root, by {@code declaringClass.name}; null to read its own. */
     private final @Nullable Map<String, @Nullable Object> rootFields;
@@ -106,6 +113,29 @@ public final class DeepCopy {
      * @param numbers returns the number under which an object is stored, or 0
      */
     public DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields, ToLongFunction<Object> numbers) {
+        this(root, rootFields, numbers, /* isStrict= */ false);
+    }
+
+    /**
+     * Copies a state with three further rules. The caller has paused the undo log.
+     *
+     * <ul>
+     *   <li>Library objects have no summary, so their internals are always compared.
+     *   <li>A collection outside the JDK also has its {@code size()}, which a transient field may hold.
+     *   <li>A class of another jar or folder that defines its serialized form is foreign even if it is woven, since
+     *       its transient fields hold data. The transient fields of other woven classes are caches.
+     * </ul>
+     */
+    public static DeepCopy strict(Object root) {
+        return new DeepCopy(root, null, any -> 0, /* isStrict= */ true);
+    }
+
+    private DeepCopy(
+            Object root,
+            @Nullable Map<String, @Nullable Object> rootFields,
+            ToLongFunction<Object> numbers,
+            boolean isStrict) {
+        this.isStrict = isStrict;
         this.root = root;
         this.numbers = numbers;
         this.rootFields = rootFields;
@@ -175,6 +205,10 @@ public final class DeepCopy {
     // ---- arrays, collections and other objects of the JDK
 
     private void readArray(CopyNode node, Object array) {
+        if (isStrict && !(array instanceof Object[]) && Array.getLength(array) > MAX_PRIMITIVE_NODES) {
+            node.asValue(Arrays.deepToString(new Object[] {array}));
+            return;
+        }
         node.kind = Kind.LIST;
         node.ordered = true;
         for (int i = 0; i < Array.getLength(array); i++) {
@@ -252,13 +286,17 @@ public final class DeepCopy {
         boolean isForeign = isForeign(type);
         boolean hasReplacedFields = object == root && rootFields != null;
         boolean isCollection = !hasReplacedFields && tryReadCollection(node, object);
+        if (isCollection && isStrict) {
+            int size = object instanceof Map<?, ?> map ? map.size() : ((Collection<?>) object).size();
+            node.addMutableField("size()", nodeOf(size));
+        }
         if (isCollection && isForeign) {
             return; // A library's collection is compared by its elements only.
         }
         node.value = type.getName();
         node.isLibraryObject = !isCollection && hasForeignForm(layout);
         node.isApplicationObject = !node.isLibraryObject && (!isForeign || object instanceof Marked);
-        node.summary = node.isLibraryObject && layout.hasSummary ? summary(object) : null;
+        node.summary = node.isLibraryObject && layout.hasSummary && !isStrict ? summary(object) : null;
         for (Field each : layout.fields) {
             if (isCollection && isForeign(each.getDeclaringClass())) {
                 continue; // An inherited field of a library's collection, whose elements were read above.
@@ -277,7 +315,7 @@ public final class DeepCopy {
     /** Returns whether a class is not woven, and comes from another jar or folder than the root. */
     private boolean isForeign(Class<?> type) {
         Layout layout = LAYOUTS.get(type);
-        return !layout.isWoven && !layout.source.equals(rootSource);
+        return (!layout.isWoven || (isStrict && layout.formDefiner != null)) && !layout.source.equals(rootSource);
     }
 
     private boolean hasForeignForm(Layout layout) {
