@@ -4,6 +4,7 @@ module dev.reknit.state {
     requires transitive dev.reknit.policies;
     requires com.github.benmanes.caffeine;
     requires java.management;
+    requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
     // Woven code calls classes in all of these packages.
