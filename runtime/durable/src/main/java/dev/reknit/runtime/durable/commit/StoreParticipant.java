@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** Encodes and appends the changes of the objects. */
     private final Commit changes;
 
+    /** The journals of all objects that the unit has changed, in any store. */
+    private final Set<CallJournal> changedInUnit;
+
     /** The last Unit record of this transaction; null if there is none, as when a redo record has sufficed. */
     private @Nullable UnitRecord lastRecord;
 
@@ -60,8 +64,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** Whether this store's records are committed as part of the deciding transaction. */
     private boolean isCommittedByDecider;
 
-    StoreParticipant(StoreContext store) {
+    StoreParticipant(StoreContext store, Set<CallJournal> changedInUnit) {
         this.store = store;
+        this.changedInUnit = changedInUnit;
         this.changes = new Commit(store.storage());
     }
 
@@ -173,7 +178,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      */
     private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
         changes.encode();
-        objects.forEach(each -> checkSharedParts(unit, each.calls()));
+        for (int i = 0; i < objects.size(); i++) {
+            checkSharedParts(unit, objects.get(i).calls());
+        }
         try {
             store.storage().checkAvailable();
             changes.verify(unit);
@@ -199,12 +206,13 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /**
      * Rejects a part that the unit has added to two objects. A part that the other object already contained before the
-     * unit is checked later, when the part changes.
+     * unit is rejected later, when the part changes. A shared store also reports it now, since other processes load two
+     * copies of it at once.
      *
      * <p>Both objects also encode the new parts of an element that has moved from one to the other, so only a search of
      * their states shows whether a part is shared.
      */
-    private static void checkSharedParts(AtomicUnit unit, CallJournal journal) {
+    private void checkSharedParts(AtomicUnit unit, CallJournal journal) {
         CommitView own = journal.forCommit();
         if (!own.table().hasForeign()) { // No part was taken over from another object.
             return;
@@ -213,8 +221,13 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         Takeovers.forEach(own, (part, other) -> {
             if (other.object().lock().isHeldByCurrentThread() && other.isNew(part)) {
                 newPartsByOwner.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
+            } else if (isInSharedStore()) {
+                Takeovers.reportNow(part, own, other, unit.site(), hasChanged(other));
             }
         });
+        if (newPartsByOwner.isEmpty()) {
+            return;
+        }
         newPartsByOwner.forEach((other, parts) -> {
             List<Object> stillInOther = other.having(parts); // Searches the state for these parts.
             List<Object> shared = own.having(stillInOther);
@@ -222,6 +235,15 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
                 throw UnitChanges.shared(unit, shared.get(0), other.object(), journal.object());
             }
         });
+    }
+
+    private boolean hasChanged(CommitView state) {
+        for (CallJournal each : changedInUnit) {
+            if (each.forCommit() == state) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether the journal has to record a removal. A shared store deletes the object's rows instead. */

@@ -3,11 +3,11 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.types.FixedObjects;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -31,13 +31,10 @@ public final class Takeovers {
             if (FixedObjects.isFixed(part)) {
                 continue;
             }
-            List<Keeper> keepers = new ArrayList<>(Keeper.sharing(part));
-            Keeper owner = Keeper.of(part);
-            if (owner != null) {
-                keepers.add(owner);
-            }
-            for (Keeper each : keepers) {
-                CommitView other = CommitView.of(each);
+            List<Keeper> sharers = Keeper.sharing(part);
+            for (int k = 0; k <= sharers.size(); k++) {
+                Keeper each = k < sharers.size() ? sharers.get(k) : Keeper.of(part);
+                CommitView other = each == null ? null : CommitView.of(each);
                 if (other != null && other != state) {
                     to.accept(part, other);
                 }
@@ -70,6 +67,43 @@ public final class Takeovers {
                 }
             });
         }
+    }
+
+    /**
+     * Reports a part that a transaction has added to one state, if another state still contains it. Never waits for the
+     * other object's lock, since that could deadlock; if it is busy, a later commit searches instead.
+     *
+     * <p>The search takes time proportional to both states, so it is done once for each <i>kind</i> of takeover. A kind
+     * is more specific than the classes, so that a harmless move rarely uses up the search for a part that is shared.
+     *
+     * @param site the method in which the transaction began
+     * @param isGiverChanged whether the transaction has changed the other state, as a move within it does
+     */
+    static void reportNow(Object part, CommitView own, CommitView other, Site site, boolean isGiverChanged) {
+        ObjectContext taker = own.object();
+        ObjectContext giver = other.object();
+        boolean isGiverLocked = giver.lock().isHeldByCurrentThread();
+        if (JournalOwner.of(part) != null || !giver.isReady() || !giver.lock().tryLock()) {
+            return;
+        }
+        try {
+            Kind kind = new Kind(
+                    taker.type().type(), giver.type().type(), part.getClass(), site, isGiverLocked, isGiverChanged);
+            if (taker.store().isFirst(kind) && searches(other, part) && searches(own, part)) {
+                taker.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), taker, giver);
+            }
+        } finally {
+            giver.lock().unlock();
+        }
+    }
+
+    /** The takeovers for which {@link #reportNow} searches only once. */
+    private record Kind(
+            Class<?> taker, Class<?> giver, Class<?> part, Site site, boolean isGiverLocked, boolean isGiverChanged) {}
+
+    /** As {@link #saves}, without counting the parts that the search reads as handed out. */
+    private static boolean searches(CommitView state, Object part) {
+        return state.watchList().suspend(() -> saves(state, part));
     }
 
     /**

@@ -162,7 +162,7 @@ public final class UnitChanges implements ChangedObjects {
     private void enlist(CommitTarget target) {
         ObjectContext object = target.calls().object();
         MovableObject movable = MovableObject.of(object.lock());
-        StoreParticipant participant = new StoreParticipant(object.store());
+        StoreParticipant participant = new StoreParticipant(object.store(), toCommit);
         if (movable == null) {
             unit.enlist(participant).add(target); // The unit may already have a participant for this store.
         } else {
