@@ -58,7 +58,8 @@ public @interface Redundant {
      * an {@link Iterable}, an array, a {@link java.util.stream.Stream} (methods only) or a
      * {@link java.util.function.Supplier} of one of these. It is read on each call, so the instances may change at run
      * time. Static if the annotated field is. {@code dev.reknit.runtime.redundancy.Members} reads instances from a file
-     * or from DNS.
+     * or from DNS. In a class with state annotations, mark such a field {@link Ephemeral}, unless the instances are
+     * data that must be rolled back and saved.
      */
     String from() default "";
 

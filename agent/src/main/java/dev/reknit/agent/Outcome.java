@@ -109,6 +109,7 @@ final class Outcome {
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_MAY_BE_SERVICE
                 || code == WeaveCode.RETRY_CHANGES_LOADED_OBJECT
+                || code == WeaveCode.STATE_HAS_POOL_INSTANCES
                 || code == WeaveCode.EPHEMERAL_UNMATCHED
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE;

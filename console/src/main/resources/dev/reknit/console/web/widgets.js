@@ -66,10 +66,10 @@ function Table({rows, columns}) {
 export function reliability(bySubject) {
   const hours = value => duration(value * 3600);
   const bounds = ({low, high}) => high == null ? `at least ${hours(low)}` : `${hours(low)} to ${hours(high)}`;
-  return card('Reliability', muted('An MTBF needs at least three failures'),
+  return card('Reliability', muted('An MTBF needs at least three outages'),
     table(Object.entries(bySubject).map(([id, values]) => ({id, ...values})), {
       'Subject': each => each.id,
-      '>Failures': each => number(each.failures),
+      '>Outages': each => number(each.failures),
       '>MTBF': each => hours(each.isTelling ? each.hoursBetweenFailures.value : NaN),
       '>90% confidence': each => bounds(each.hoursBetweenFailures),
       '>MTTR': each => hours(each.hoursToRepair.value),

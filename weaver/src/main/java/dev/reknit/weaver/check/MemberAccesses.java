@@ -34,8 +34,8 @@ public final class MemberAccesses extends MethodVisitor {
     /** The height of the stack at each jump target and exception handler that is known so far. */
     private final Map<Label, Integer> heightsAtTargets = new HashMap<>();
 
-    /** The source of the last value of each local variable. */
-    private final Map<Integer, @Nullable Access> stored = new HashMap<>();
+    /** The last value of each local variable that has been assigned, as in {@link Access#operands}. */
+    private final Map<Integer, @Nullable Object> stored = new HashMap<>();
 
     private final Set<Label> visitedLabels = new HashSet<>();
     private final List<Handler> handlers = new ArrayList<>();
@@ -64,6 +64,12 @@ public final class MemberAccesses extends MethodVisitor {
 
         /** The access that has yielded the first operand, directly or as the last value of a local variable. */
         public @Nullable Access source;
+
+        /**
+         * The operands by slot, traced through local variables: an {@code Access} for a field or a result, an
+         * {@code Integer} for the slot of a parameter, or a {@code String} for a constant; null if unknown.
+         */
+        public final List<@Nullable Object> operands = new ArrayList<>(0);
 
         /** Whether no branch precedes this instruction, and the method has no exception handler. */
         public boolean unconditional;
@@ -125,7 +131,10 @@ public final class MemberAccesses extends MethodVisitor {
     private void add(int opcode, Use use, int popped, int pushed) {
         Access access = new Access(opcode, use);
         access.origin = origins.get(height - popped);
-        access.source = sourceOf(access.origin);
+        access.source = valueOf(access.origin) instanceof Access source ? source : null;
+        for (int slot = height - popped; slot < height; slot++) {
+            access.operands.add(valueOf(origins.get(slot)));
+        }
         access.unconditional = heightsAtTargets.isEmpty(); // ASM visits all handlers before the code.
         access.resultUsed = pushed > 0;
         for (Handler each : handlers) {
@@ -147,8 +156,8 @@ public final class MemberAccesses extends MethodVisitor {
         }
     }
 
-    private @Nullable Access sourceOf(@Nullable Object origin) {
-        return origin instanceof Access direct ? direct : origin instanceof Integer local ? stored.get(local) : null;
+    private @Nullable Object valueOf(@Nullable Object origin) {
+        return origin instanceof Integer local ? stored.getOrDefault(local, local) : origin;
     }
 
     /** Pops {@code popped} slots, and pushes {@code pushed} slots of unknown origin. */
@@ -228,7 +237,7 @@ public final class MemberAccesses extends MethodVisitor {
                 height++;
             }
             case Opcodes.ASTORE -> {
-                stored.put(variable, sourceOf(origins.get(height - 1)));
+                stored.put(variable, valueOf(origins.get(height - 1)));
                 adjustStack(1, 0);
             }
             case Opcodes.ILOAD, Opcodes.FLOAD -> adjustStack(0, 1);

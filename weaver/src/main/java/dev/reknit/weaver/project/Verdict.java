@@ -31,6 +31,9 @@ final class Verdict {
             WeaveCode.STATE_MAY_BE_SERVICE,
             WeaveCode.EPHEMERAL_UNMATCHED,
             WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
+            WeaveCode.STATE_HAS_POOL_INSTANCES,
+            WeaveCode.STATE_LAZY_EVALUATED,
+            WeaveCode.STATE_READ_RESOLVE_IGNORED,
             WeaveCode.METHOD_TOO_LONG,
             WeaveCode.METHOD_RETURNS_UNFINISHED_CALL);
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,35 +26,73 @@ import org.jspecify.annotations.Nullable;
  */
 record LoadedObjects(Subject at, StateWrites writes, Function<String, Set<String>> subtypes) {
 
+    /** A method of the class, and the slots of those parameters that hold loaded objects. */
+    private record Call(Use method, Set<Integer> loaded) {}
+
     void check(Problems problems) {
         Set<String> changes = new TreeSet<>();
-        search(
-                new Use(
-                        /* isField= */ false,
-                        at.type().name(),
-                        at.guarded().name(),
-                        at.guarded().descriptor()),
-                new HashSet<>(),
-                changes);
+        Use method = new Use(
+                /* isField= */ false,
+                at.type().name(),
+                at.guarded().name(),
+                at.guarded().descriptor());
+        search(new Call(method, Set.of()), new HashSet<>(), changes);
         if (!changes.isEmpty()) {
             problems.warning(
                     WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
                     at,
                     "changes an object that it has loaded, by " + String.join(", ", changes)
-                            + ", and an object that is created during the call is not rolled back, so a retry may change it twice; load it before the call, or use one transaction for each attempt, or make the change in a @Checkpointed method of that object");
+                            + ", and an object that is created during the call is not rolled back, so a retry"
+                            + " may change it twice; load it before the call and pass it with arguments = true, or"
+                            + " use one transaction for each attempt, or make the change in a @Checkpointed method of"
+                            + " that object");
         }
     }
 
-    private void search(Use method, Set<Use> searched, Set<String> changes) {
-        Application application = Application.of(at.index(), at.type().name());
-        for (Access each : searched.add(method) ? writes.bodyOf(method) : List.<Access>of()) {
-            String owner = each.use.owner();
-            if (!each.use.isField() && owner.equals(at.type().name())) {
-                search(each.use, searched, changes);
-            } else if (application.has(owner) && isLoaded(each.source, new HashSet<>()) && isPlainWrite(each)) {
-                changes.add(owner.substring(owner.lastIndexOf('/') + 1) + '.' + each.use.name());
+    private void search(Call call, Set<Call> searched, Set<String> changes) {
+        for (Access each : searched.add(call) ? writes.bodyOf(call.method) : List.<Access>of()) {
+            examine(each, loadedOperands(each, call.loaded, HashSet::new), searched, changes);
+            if (consumesLoaded(each, call.loaded) && each.operands.get(1) instanceof Access task && task.isLambda()) {
+                Set<Integer> loaded = loadedOperands(task, call.loaded, HashSet::new);
+                loaded.add(task.operands.size()); // The element follows the captured values.
+                examine(task, loaded, searched, changes);
             }
         }
+    }
+
+    private void examine(Access access, Set<Integer> loaded, Set<Call> searched, Set<String> changes) {
+        String owner = access.use.owner();
+        if (isOwnCall(access)) {
+            search(new Call(access.use, loaded), searched, changes);
+        } else if (loaded.contains(0)
+                && Application.of(at.index(), at.type().name()).has(owner)
+                && isPlainWrite(access)) {
+            changes.add(owner.substring(owner.lastIndexOf('/') + 1) + '.' + access.use.name());
+        }
+    }
+
+    private boolean isOwnCall(Access access) {
+        String owner = access.use.owner();
+        return !access.use.isField()
+                && (owner.equals(at.type().name())
+                        || (access.isOnThis()
+                                && !RawClassFile.isPlatform(owner)
+                                && at.types().is(at.type().name(), owner)));
+    }
+
+    /** Returns whether a JDK method, such as {@code forEach}, passes loaded objects to a consumer. */
+    private boolean consumesLoaded(Access access, Set<Integer> parameters) {
+        if (!RawClassFile.isPlatform(access.use.owner())
+                || access.operands.size() != 2
+                || !access.use.descriptor().equals("(Ljava/util/function/Consumer;)V")) {
+            return false;
+        }
+        for (Access each = access.source; each != null; each = each.source) {
+            if (each.use.descriptor().contains("Ljava/util/function/Function;")) {
+                return false; // The function may have mapped the loaded objects to new ones.
+            }
+        }
+        return isLoaded(access.operands.get(0), parameters, new HashSet<>());
     }
 
     private boolean isPlainWrite(Access access) {
@@ -68,16 +107,32 @@ record LoadedObjects(Subject at, StateWrites writes, Function<String, Set<String
                                 .isPresent());
     }
 
-    /** Follows a value back through getters, the JDK's containers and the class's own methods. */
-    private boolean isLoaded(@Nullable Access value, Set<Access> seen) {
-        if (value == null || value.use.isField() || !seen.add(value)) {
+    /** Returns the slots of the operands that are loaded, given those of the enclosing method's parameters. */
+    private Set<Integer> loadedOperands(Access access, Set<Integer> parameters, Supplier<Set<Access>> seen) {
+        Set<Integer> loaded = new HashSet<>();
+        for (int slot = 0; slot < access.operands.size(); slot++) {
+            if (isLoaded(access.operands.get(slot), parameters, seen.get())) {
+                loaded.add(slot);
+            }
+        }
+        return loaded;
+    }
+
+    /** Follows an operand back through getters, the JDK's containers and the class's own methods. */
+    private boolean isLoaded(@Nullable Object operand, Set<Integer> parameters, Set<Access> seen) {
+        if (!(operand instanceof Access value)) {
+            return operand instanceof Integer slot && parameters.contains(slot);
+        }
+        if (value.use.isField() || !seen.add(value)) {
             return false;
         }
-        if (value.use.owner().equals(at.type().name())) {
+        if (isOwnCall(value)) {
             List<Access> body = writes.bodyOf(value.use);
-            return !body.isEmpty() && isLoaded(body.get(body.size() - 1), seen);
+            return !body.isEmpty()
+                    && isLoaded(body.get(body.size() - 1), loadedOperands(value, parameters, () -> seen), seen);
         }
-        return isOnRepository(value) || isLoaded(value.source, seen);
+        return isOnRepository(value)
+                || (!value.operands.isEmpty() && isLoaded(value.operands.get(0), parameters, seen));
     }
 
     /** Returns whether the receiver is in a field outside the state, or has no implementation that could be woven. */

@@ -5,6 +5,7 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.state.DurableCheck;
+import dev.reknit.weaver.check.state.MisusedMembers;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.check.state.TransientFields;
@@ -47,8 +48,10 @@ public final class StateAdvisories {
         if (first != null) {
             Subject type = new Subject(plan.type(), null, null, first.values(), index);
             new SharedServices(plan, type, new ConcurrentWrites(plan, index, writes), subtypes).check(problems);
+            MisusedMembers members = new MisusedMembers(type, writes, problems);
+            members.checkPools(plan.type());
             if (plan.durable() != null) {
-                DurableCheck.checkImplementations(type, subtypes, plan.problems(), problems);
+                members.checkSaved(DurableCheck.checkImplementations(type, subtypes, plan.problems(), problems));
                 checkHasState(plan, type, subtypes, problems);
             }
         }

@@ -85,8 +85,14 @@ final class RecoveryBlock {
         AnnotationValues redundant = at.annotation();
         for (String each : FIELD_ONLY_ATTRIBUTES) {
             if (redundant.isWritten(each)) {
+                String orMove =
+                        each.equals("from") ? ", or move the annotation to a field of the instances' interface" : "";
                 problems.error(
-                        at, each, redundant.value(each), null, "is for fields; on a method, name alternates instead");
+                        at,
+                        each,
+                        redundant.value(each),
+                        null,
+                        "is for fields; on a method, name alternates instead" + orMove);
             }
         }
         if (!redundant.constant("strategy").equals("FAILOVER")) {

@@ -31,6 +31,9 @@ final class RedundantField {
     }
 
     void check() {
+        if (isOnTheInstances()) {
+            return;
+        }
         AnnotationValues redundant = at.annotation();
         if (redundant.isWritten("alternates")) {
             problems.error(
@@ -51,6 +54,21 @@ final class RedundantField {
         } else {
             checkSource();
         }
+    }
+
+    /** Reports an annotation on the collection of the instances, whose other errors would mislead. */
+    private boolean isOnTheInstances() {
+        TypeUse type = Signatures.of(field);
+        boolean isCollection = type instanceof TypeUse.Array
+                || (type instanceof TypeUse.Named named && at.types().is(named.name(), "java/util/Collection"));
+        TypeUse element = isCollection && (from.isEmpty() || from.equals(field.name())) ? element(type) : null;
+        if (element != null) {
+            problems.error(
+                    at,
+                    "is on the field that holds the instances; move it to a second field, which Reknit fills: "
+                            + "@Redundant(from = \"" + field.name() + "\") " + element.display() + " pool");
+        }
+        return element != null;
     }
 
     private void checkField() {

@@ -66,8 +66,9 @@ public final class DurableCheck {
      * Extends the checks of constants and transient fields to the subtypes of the declared types, and to their state.
      *
      * @param reported the problems that the declared types have caused
+     * @return the types of the state, including those subtypes
      */
-    public static void checkImplementations(
+    public static StateTypes checkImplementations(
             Subject at, Function<String, Set<String>> subtypes, List<Problem> reported, Problems problems) {
         StateTypes declared = StateTypes.of(at.type(), at.index());
         StateTypes all = StateTypes.of(at.type(), at.index());
@@ -94,6 +95,7 @@ public final class DurableCheck {
                     .filter(each -> !reported.contains(each))
                     .forEach(each -> problems.warning(WeaveCode.STATE_BEHIND_SUPERTYPE, at, each.message()));
         }
+        return all;
     }
 
     /**

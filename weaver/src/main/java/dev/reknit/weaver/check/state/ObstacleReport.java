@@ -50,7 +50,10 @@ final class ObstacleReport {
     /** Adds a certain obstacle, whose reason is a relative clause. */
     void refuse(Step step, String reason) {
         StateWalk.LibraryField library = step.library();
-        refuse(step, reason, library == null ? step.remedy() : inLibrary(library, step));
+        // The remedy for an element drops its whole collection, including the keys of a map.
+        boolean isElement = step.path().endsWith("[]") || step.path().endsWith(".key()");
+        String condition = isStored && isElement && dropsData(step) ? "if the field holds no data, " : "";
+        refuse(step, reason, library == null ? condition + step.remedy() : inLibrary(library, step));
     }
 
     /** Adds the obstacle of a class that inherits state from the JDK. A recorded value keeps the step's remedy. */
@@ -81,11 +84,15 @@ final class ObstacleReport {
         if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.displayName()
-                            + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
-                            + step.remedy(),
+                            + ", and a lambda, which is code, cannot be saved; have a class of your own implement it"
+                            + (dropsData(step) ? "; if it holds no data, " : ", or ") + step.remedy(),
                     /* certain= */ false,
                     step.library()));
         }
+    }
+
+    private static boolean dropsData(Step step) {
+        return step.remedy().endsWith("@Ephemeral");
     }
 
     /** Records that a step is reported. Returns false if it is hidden, or the same field was reported before. */

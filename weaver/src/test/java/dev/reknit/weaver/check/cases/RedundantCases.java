@@ -132,6 +132,11 @@ final class RedundantCases {
                 + " or a Supplier of these")
         private Mirror nothing;
 
+        @Redundant
+        @Expect("error: @Redundant: is on the field that holds the instances; move it to a second field, which Reknit"
+                + " fills: @Redundant(from = \"instances\") dev.reknit.weaver.check.cases.RedundantCases$Mirror pool")
+        private final List<Mirror> instances = List.of();
+
         @Redundant(from = "mirors")
         @Expect("error: @Redundant.from = \"mirors\": there is no field and no method of that name in"
                 + " dev.reknit.weaver.check.cases.RedundantCases$WrongFields or its supertypes;"
@@ -435,7 +440,8 @@ final class RedundantCases {
                 ejectionTimeUnit = ChronoUnit.SECONDS,
                 maxEjectedPercent = 4)
         @Expect({
-            "error: @Redundant.from = \"x\": is for fields; on a method, name alternates instead",
+            "error: @Redundant.from = \"x\": is for fields; on a method, name alternates instead, or move the"
+                    + " annotation to a field of the instances' interface",
             "error: @Redundant.ejectAfter = 1: is for fields; on a method, name alternates instead",
             "error: @Redundant.ejectionTime = 2: is for fields; on a method, name alternates instead",
             "error: @Redundant.maxEjectionTime = 3: is for fields; on a method, name alternates instead",

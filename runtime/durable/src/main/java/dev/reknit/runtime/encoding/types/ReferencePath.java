@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.Redundant;
 import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
@@ -187,6 +188,13 @@ public final class ReferencePath {
         if (named == null || !message.contains("@Ephemeral")) {
             return message;
         }
+        for (Step each = last; each.from >= 0; each = steps.get(each.from)) {
+            String source = pathSegment(holder(each), each.reference).substring(1);
+            if (suppliesPool(holder(each).getClass(), source)) {
+                return message + " The field to mark is " + source
+                        + ", which holds the instances of a pool, unless they are data.";
+            }
+        }
         String field = pathSegment(holder(named), named.reference).substring(1);
         if (holder(named) instanceof Record) {
             return message + " A record has no @Ephemeral components: remove " + field + " from the record "
@@ -196,6 +204,14 @@ public final class ReferencePath {
                 ? message
                 : message + " @Ephemeral drops all contents of " + field
                         + ", so move this value to a field of its own first.";
+    }
+
+    /** Returns whether a {@link Redundant} field of a class gets its instances from a field. */
+    private static boolean suppliesPool(Class<?> type, String field) {
+        return FieldsSerializer.levels(type).stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .map(each -> each.getAnnotation(Redundant.class))
+                .anyMatch(each -> each != null && each.from().equals(field));
     }
 
     /** Names a reference by its position: the fields come first, then the elements or alternating keys and values. */

@@ -1,0 +1,303 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.libraries.Program.Way;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The build warns of forms that are silently wrong. Each program is built with {@code failOnWarning}. */
+@Tag("integration")
+class SilentFaultWarningsTest {
+    private static final String FAULTS = """
+            interface Carrier { String address(); }
+            record Van(String address) implements Carrier {}
+            class Unit implements java.io.Serializable {
+                static final Map<String, Unit> ALL = new HashMap<>();
+                final String name;
+                Unit(String name) { this.name = name; }
+                static Unit of(String name) { return ALL.computeIfAbsent(name, Unit::new); }
+                private Object readResolve() { return of(name); }
+            }
+            class Nothing implements java.io.Serializable {
+                static final Nothing INSTANCE = new Nothing();
+                private Object readResolve() { return INSTANCE; }
+            }
+            class Invoice {
+                final List<Integer> lines = new ArrayList<>();
+                final kotlin.Lazy<Integer> size = kotlin.LazyKt.lazy(lines::size);
+            }
+            @Checkpointed(recoverFinals = true) public class Desk {
+                %s private final List<Carrier> carriers = new ArrayList<>();
+                @Redundant(from = "carriers") private Carrier carrier;
+                private Unit unit;
+                private Nothing nothing;
+                private Invoice invoice;
+                Desk(String address) { carriers.add(new Van(address)); }
+                @Journaled void open() { unit = Unit.of("kg"); nothing = Nothing.INSTANCE; invoice = new Invoice(); }
+                @Journaled void add() { invoice.lines.add(5); }
+                public static void main(String[] arguments) {
+                    Desk desk = new Desk(arguments[0]);
+                    if (desk.unit == null) { desk.open(); desk.add(); }
+                    System.out.println(desk.carrier.address() + " " + (desk.unit == Unit.of("kg")) + " "
+                            + (desk.nothing == Nothing.INSTANCE) + " " + desk.invoice.size.getValue());
+                }
+            }""";
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void reportedFaults_occur_andKeepTheirRules() throws Exception {
+        DeclaringProgram program = build(FAULTS.formatted(""));
+
+        assertThat(program.problems())
+                .map(Problem::code)
+                .containsExactly(
+                        WeaveCode.STATE_HAS_POOL_INSTANCES,
+                        WeaveCode.STATE_LAZY_EVALUATED,
+                        WeaveCode.STATE_READ_RESOLVE_IGNORED);
+        assertThat(program.run(false, "old")).isEqualTo("old true true 0");
+        assertThat(program.run(false, "new")).isEqualTo("old false true 0");
+    }
+
+    @Test
+    void agent_logsTheWarnings_andTheAdviceForPoolsHelps() throws Exception {
+        DeclaringProgram program = new DeclaringProgram(Way.AGENT, folder).build(FAULTS.formatted(""), List.of());
+        assertThat(program.run(false, "old")).startsWith("old");
+        assertThat(program.log())
+                .contains("STATE_HAS_POOL_INSTANCES", "STATE_LAZY_EVALUATED", "STATE_READ_RESOLVE_IGNORED");
+
+        program.build(FAULTS.formatted("@Ephemeral"), List.of());
+
+        assertThat(program.run(false, "new")).startsWith("new");
+        assertThat(program.log()).doesNotContain("STATE_HAS_POOL_INSTANCES");
+    }
+
+    @Test
+    void instancesOfAPool_areReportedOnlyIfTheyAreState() throws Exception {
+        assertThat(warnings(
+                        WeaveCode.STATE_HAS_POOL_INSTANCES,
+                        "pool (\\S+) .* field (\\w+)",
+                        """
+                interface Carrier { void book(); }
+                class Van implements Carrier { public void book() {} }
+                @Ephemeral interface Service { void book(); }
+                class Stateless { List<Carrier> all; @Redundant(from = "all") Carrier pool; @Retry void run() {} }
+                class Base { Carrier[] inherited; @Redundant(from = "inherited") Carrier ofBase; }
+                class RolledBack extends Base {
+                    int n;
+                    List<Service> services;
+                    @Redundant(from = "services") Service service;
+                    @Checkpointed void run() { n++; }
+                }
+                class Route { List<Carrier> stops; @Redundant(from = "stops") Carrier next; }
+                @Checkpointed public class Desk {
+                    private Route route;
+                    private final List<Carrier> listed = new ArrayList<>();
+                    private final List<Van> vans = new ArrayList<>();
+                    private final List<String> addresses = new ArrayList<>();
+                    @Ephemeral private final List<Carrier> marked = new ArrayList<>();
+                    private final List<Carrier> declared = new ArrayList<>();
+                    private static final List<Carrier> CONSTANT = List.of();
+                    List<Van> fleet() { return vans; }
+                    List<Van> created() { return addresses.stream().map(each -> new Van()).toList(); }
+                    List<Carrier> marked() { return marked; }
+                    @Redundant(from = "listed") private Carrier byField;
+                    @Redundant(from = "fleet") private Carrier byGetter;
+                    @Redundant(from = "created") private Carrier a;
+                    @Redundant(from = "marked") private Carrier b;
+                    @Redundant(from = "declared") private Carrier c;
+                    @Redundant(from = "CONSTANT") private Carrier d;
+                }""",
+                        "reknit/ephemeral = com.acme.Desk.declared"))
+                .containsExactlyInAnyOrder(
+                        "Desk.byField listed", "Desk.byGetter vans", "Route.next stops", "Base.ofBase inherited");
+    }
+
+    @Test
+    void poolInstanceThatCannotBeSaved_failsTheCallWithTheFieldToMark() throws Exception {
+        assertThat(build("""
+                interface Carrier { void book(); }
+                class Van implements Carrier { final Object socket = new java.net.Socket(); public void book() {} }
+                @Checkpointed public class Desk {
+                    private final List<Carrier> carriers = new ArrayList<>(List.of(new Van()));
+                    @Redundant(from = "carriers") private Carrier carrier;
+                    private int booked;
+                    @Journaled void book() { System.out.println("ran"); booked++; }
+                    public static void main(String[] arguments) {
+                        Desk desk = new Desk();
+                        try { desk.book(); } catch (StateCaptureException e) { System.out.println(e.getMessage()); }
+                        System.out.println(desk.booked);
+                    }
+                }""").run(false))
+                .startsWith("ran")
+                .contains("Desk.carriers[0].socket", "The field to mark is carriers")
+                .endsWith("0");
+    }
+
+    /** Kotlin compiles {@code val total by lazy} to the field {@code total$delegate}. */
+    @Test
+    void lazyValues_areReportedOnlyInDurableState() throws Exception {
+        assertThat(warnings(WeaveCode.STATE_LAZY_EVALUATED, "lazy value (\\w+)\\.(\\S+),", """
+                class Document { kotlin.Lazy<Integer> pages$delegate; }
+                class Invoice extends Document { kotlin.Lazy<Integer> total$delegate; }
+                interface Line {}
+                class Fee implements Line { kotlin.Lazy<Integer> tax$delegate; }
+                class Client { kotlin.Lazy<Integer> port$delegate; }
+                class RolledBack { int n; kotlin.Lazy<Integer> sum$delegate; @Checkpointed void run() { n++; } }
+                @Checkpointed public class Books {
+                    private final List<Invoice> invoices = new ArrayList<>();
+                    private Line line;
+                    private kotlin.Lazy<Integer> own$delegate;
+                    private static kotlin.Lazy<Integer> shared$delegate;
+                    private transient kotlin.Lazy<Integer> cache$delegate;
+                    @Ephemeral private kotlin.Lazy<Integer> marked$delegate;
+                    @Ephemeral private Client client;
+                }"""))
+                .containsExactlyInAnyOrder("Books own", "Invoice total", "Document pages", "Fee tax");
+    }
+
+    @Test
+    void readResolve_isReportedOnlyWhereRecoveryDiffersWithoutIt() throws Exception {
+        String interns = "Object readResolve() { return Known.ALL.get(this); }";
+        String source = """
+                import java.io.Serializable;
+                class Known { static final Map<Object, Object> ALL = new HashMap<>(); }
+                class Unit implements Serializable { INTERNS }
+                abstract class Base { INTERNS }
+                class Heir extends Base implements Serializable {}
+                interface Shape {}
+                class Circle implements Shape, Serializable { INTERNS }
+                record Code(String text) implements Serializable { INTERNS }
+                class Hiding { private INTERNS }
+                class Unrelated extends Hiding implements Serializable {}
+                class NotSerializable { INTERNS }
+                class Rebuilt implements Serializable { INTERNS @AfterRecovery void rebuild() {} }
+                enum Size { SMALL; INTERNS }
+                class Amount implements Serializable {
+                    static final Amount ZERO = new Amount(0);
+                    final int cents;
+                    Amount(int cents) { this.cents = cents; }
+                    Object readResolve() { return cents == 0 ? ZERO : this; }
+                }
+                class Outside implements Serializable { INTERNS }
+                class RolledBack { Outside outside; @Checkpointed void run() { outside = null; } }
+                @Checkpointed public class Stock {
+                    private List<Unit> units; private Heir heir; private Shape shape; private Code code;
+                    private Unrelated unrelated; private NotSerializable plain; private Rebuilt rebuilt;
+                    private Size size; private Amount amount; private org.joda.money.CurrencyUnit ofALibrary;
+                    @Ephemeral private Outside outside;
+                }""";
+        assertThat(warnings(
+                        WeaveCode.STATE_READ_RESOLVE_IGNORED,
+                        "(a) com.acme.(\\w+),",
+                        source.replace("INTERNS", interns)))
+                .containsExactlyInAnyOrder("a Unit", "a Base", "a Circle", "a Code");
+    }
+
+    @Test
+    void loadedEntity_isFollowedIntoTheMethodsOfTheClass() throws Exception {
+        assertThat(build("""
+                class Account { private int balance; int balance() { return balance; } void debit() { balance--; } }
+                interface Accounts { Account find(String id); Optional<Account> byId(); List<Account> all(); }
+                class Base { void inherited(Account a) { pass(a); } private void pass(Account a) { a.debit(); } }
+                public class Billing extends Base {
+                    @Ephemeral Accounts accounts;
+                    private Account load() { return accounts.find("a"); }
+                    private void charge(Account a) { a.debit(); }
+                    private void second(long amount, Account from, Account to) { from.balance(); to.debit(); }
+                    private static void relay(int times, Account a) {
+                        Account b = a;
+                        if (times > 0) relay(0, b); else b.debit();
+                    }
+                    private void replace(Account a) { a = new Account(); a.debit(); }
+                    private Account copy(Account a) { return new Account(); }
+                    @Checkpointed private void covered(Account a) { a.debit(); }
+
+                    @Retry @Checkpointed void direct() { charge(accounts.find("a")); }
+                    @Retry @Checkpointed void both() { second(1, load(), load()); }
+                    @Retry @Checkpointed void twice() { charge(new Account()); charge(load()); }
+                    @Retry @Checkpointed void recursive() { relay(1, load()); }
+                    @Retry @Checkpointed void ofBase() { inherited(load()); }
+                    @Retry @Checkpointed void loop() { for (Account each : accounts.all()) charge(each); }
+                    @Retry @Checkpointed void reference() { accounts.byId().ifPresent(this::charge); }
+                    @Retry @Checkpointed void unbound() { accounts.all().forEach(Account::debit); }
+                    @Retry @Checkpointed void captured() { Account a = load(); Runnable r = () -> a.debit(); r.run(); }
+                    @Retry @Checkpointed void nested() { covered(load()); }
+
+                    @Retry @Checkpointed void given(Account a) { charge(a); }
+                    @Retry @Checkpointed void otherArgument(Account a) { second(1, load(), a); }
+                    @Retry @Checkpointed void created() { load(); charge(new Account()); }
+                    @Retry @Checkpointed void replaced() { replace(load()); }
+                    @Retry @Checkpointed void copied() { charge(copy(load())); }
+                    @Retry @Checkpointed void mapped() { accounts.byId().map(this::copy).ifPresent(this::charge); }
+                    @Checkpointed void once() { charge(load()); }
+                }""").problems())
+                .allMatch(each -> each.code() == WeaveCode.RETRY_CHANGES_LOADED_OBJECT)
+                .map(each -> each.member().replace("()", ""))
+                .containsExactly(
+                        "direct",
+                        "both",
+                        "twice",
+                        "recursive",
+                        "ofBase",
+                        "loop",
+                        "reference",
+                        "unbound",
+                        "captured",
+                        "nested");
+    }
+
+    @Test
+    void loadedEntity_isDebitedTwiceOnlyWhereTheBuildWarns() throws Exception {
+        DeclaringProgram program = build("""
+                class Account { int balance; void debit() { balance--; } }
+                class Wallet extends Account { int coins; @Checkpointed void pay() { coins--; } }
+                class Accounts {
+                    Wallet cached;
+                    Wallet find() { return cached == null ? cached = new Wallet() : cached; }
+                }
+                public class Billing {
+                    @Ephemeral final Accounts accounts = new Accounts();
+                    @Ephemeral int requests;
+                    private void remote() { if (++requests == 1) throw new IllegalStateException(); }
+                    private void charge(Account a) { a.debit(); remote(); }
+                    private void pay(Wallet w) { w.pay(); remote(); }
+                    @Retry(jitter = 0) @Checkpointed void plain() { charge(accounts.find()); }
+                    @Retry(jitter = 0) @Checkpointed void advised() { pay(accounts.find()); }
+                    @Retry(jitter = 0) @Checkpointed(arguments = true) void given(Account a) { charge(a); }
+                    public static void main(String[] arguments) {
+                        List<java.util.function.Consumer<Billing>> calls =
+                                List.of(Billing::plain, Billing::advised, each -> each.given(each.accounts.find()));
+                        for (var call : calls) {
+                            Billing billing = new Billing();
+                            call.accept(billing);
+                            System.out.print(billing.accounts.cached.balance + billing.accounts.cached.coins + " ");
+                        }
+                    }
+                }""");
+
+        assertThat(program.problems()).map(Problem::member).containsExactly("plain()");
+        assertThat(program.run(false)).isEqualTo("-2 -1 -1");
+    }
+
+    /** Returns the two groups of a pattern in each warning with a code. */
+    private List<String> warnings(WeaveCode code, String pattern, String source, String... settings) throws Exception {
+        List<Problem> problems = build(source, settings).problems();
+        assertThat(problems).noneMatch(each -> each.severity() == Problem.Severity.ERROR);
+        return problems.stream()
+                .filter(each -> each.code() == code)
+                .map(each -> each.message().replaceFirst(".*?" + pattern + ".*", "$1 $2"))
+                .toList();
+    }
+
+    private DeclaringProgram build(String source, String... settings) throws Exception {
+        return new DeclaringProgram(Way.BUILD, folder).build(source, List.of(settings));
+    }
+}
