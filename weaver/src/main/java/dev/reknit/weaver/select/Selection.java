@@ -4,6 +4,7 @@ import dev.reknit.Classify;
 import dev.reknit.Ephemeral;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
+import dev.reknit.OwnsState;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.WeaveCode;
@@ -18,6 +19,7 @@ import dev.reknit.weaver.check.replay.ReplayCheck;
 import dev.reknit.weaver.check.replay.ReplayFallback;
 import dev.reknit.weaver.check.state.LockFreeAlternates;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
+import dev.reknit.weaver.check.state.OwnsStateCheck;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -247,6 +249,20 @@ public final class Selection {
         }
         for (FieldModel each : type.fields()) {
             selectField(each);
+        }
+        checkOwnership();
+    }
+
+    private void checkOwnership() {
+        AnnotationModel declared = type.annotation(OwnsStateCheck.ANNOTATION).orElse(null);
+        if (declared != null) {
+            Subject subject = new Subject(type, null, null, new AnnotationValues(OwnsState.class, declared), index);
+            Problems found = new Problems();
+            Checks.check(subject, found);
+            if (methods.stream().noneMatch(each -> each.hasState() && !each.method().isStatic())) {
+                OwnsStateCheck.checkWithoutOwnCalls(subject, found);
+            }
+            problems.addAll(found.all());
         }
     }
 

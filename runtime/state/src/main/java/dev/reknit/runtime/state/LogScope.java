@@ -166,18 +166,7 @@ public final class LogScope extends CopyingScope {
         scope.savepoint = point;
         scope.inheritedListener = around.listener();
         scope.check = Verification.isOn() ? new RollbackCheck(scope) : null;
-        scope.opening = true;
-        try {
-            for (int i = 0; i < scope.depth; i++) {
-                LogScope call = log.scope(i);
-                if (call.self != null) {
-                    scope.copyRoots(Objects.requireNonNull(call.plan), call.self, null);
-                    scope.captureCaches(call.self, null);
-                }
-            }
-        } finally {
-            scope.opening = false;
-        }
+        point.copyReceivers(scope);
     }
 
     void setJournaled() {
@@ -736,6 +725,11 @@ public final class LogScope extends CopyingScope {
     @Override
     public @Nullable Object receiver() {
         return self;
+    }
+
+    /** Returns the receiver for which this scope makes copies. A savepoint makes them for the calls around it. */
+    public @Nullable Object actsFor() {
+        return savepoint == null ? self : savepoint.actsFor;
     }
 
     @Override

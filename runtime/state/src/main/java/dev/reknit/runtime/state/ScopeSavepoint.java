@@ -4,6 +4,7 @@ import dev.reknit.runtime.internal.UndoPoint;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A savepoint within a transaction, to which the objects in memory can be rolled back. It is implemented as a nested
@@ -17,6 +18,10 @@ final class ScopeSavepoint implements UndoPoint {
     private final int depth;
 
     private final int locksBefore;
+
+    /** The receiver of the enclosing call whose state is being copied, and afterwards that of the innermost call. */
+    @Nullable
+    Object actsFor;
 
     /**
      * A value that shows whether a transaction has done anything between two moments. It changes when a call begins or
@@ -35,6 +40,23 @@ final class ScopeSavepoint implements UndoPoint {
         ScopeSavepoint point = new ScopeSavepoint(log, transaction);
         LogScope.openSavepoint(log, point);
         return point;
+    }
+
+    /** Copies the untracked fields of the enclosing calls' receivers into the savepoint's own scope. */
+    void copyReceivers(LogScope own) {
+        own.opening = true;
+        try {
+            for (int i = 0; i < depth; i++) {
+                LogScope call = log.scope(i);
+                actsFor = call.actsFor();
+                if (call.receiver() != null) {
+                    own.copyRoots(Objects.requireNonNull(call.plan), call.receiver(), null);
+                    own.captureCaches(call.receiver(), null);
+                }
+            }
+        } finally {
+            own.opening = false;
+        }
     }
 
     /** Returns the value for {@link HeldLocks#progress}. */
@@ -66,6 +88,7 @@ final class ScopeSavepoint implements UndoPoint {
         LogScope own = log.scope(depth);
         for (int i = 0; ScopeSlot.hasWriteGuards && log.completion != null && i < depth; i++) {
             LogScope outer = log.scope(i);
+            actsFor = outer.actsFor();
             outer.withTouches(theirs -> theirs.all().stream()
                     .filter(each -> each.certain && each.unlocked == null && CopyRules.isCopied(each.object))
                     .map(each -> each.object)

@@ -14,6 +14,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
+import dev.reknit.OwnsState;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
@@ -44,6 +45,7 @@ import dev.reknit.weaver.check.state.EphemeralCheck;
 import dev.reknit.weaver.check.state.FormerNamesCheck;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.check.state.KeyCheck;
+import dev.reknit.weaver.check.state.OwnsStateCheck;
 import dev.reknit.weaver.check.workflow.StepCheck;
 import dev.reknit.weaver.check.workflow.WorkflowCheck;
 import java.lang.annotation.Annotation;
@@ -67,6 +69,7 @@ public final class Checks {
             Map.entry(Key.class, new KeyCheck()),
             Map.entry(LeaderOnly.class, new LeaderOnlyCheck()),
             Map.entry(Locked.class, new LockedCheck()),
+            Map.entry(OwnsState.class, new OwnsStateCheck()),
             Map.entry(RateLimit.class, new RateLimitCheck()),
             Map.entry(Redundant.class, new RedundantCheck()),
             Map.entry(Replicated.class, new ReplicatedCheck()),

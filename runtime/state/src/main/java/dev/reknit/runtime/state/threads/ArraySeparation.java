@@ -12,7 +12,7 @@ final class ArraySeparation implements ThreadWrites.OfArray {
     /** The elements that were written since the first full copy; null before that copy. */
     private long @Nullable [] written;
 
-    /** Whether code without barriers has received the array. */
+    /** Whether code without barriers has received the array, or a call that owns its state has copied it. */
     private boolean isUnknown;
 
     private int count;
@@ -26,6 +26,7 @@ final class ArraySeparation implements ThreadWrites.OfArray {
 
     @Override
     public void copied(Object array) {
+        isUnknown |= OwnedState.owns(evidence.log.scopes().innermost(), /* holder= */ null);
         if (written == null) {
             written = new long[(Array.getLength(array) >>> 6) + 1];
             evidence.uses.activate();

@@ -101,6 +101,10 @@ public final class CallUses {
     /** A one-entry cache: the last class of a receiver whose only trait is {@link ThreadTraits#OPAQUE}. */
     private @Nullable Class<?> lastOpaque;
 
+    /** Null until a call on a class that owns its state has made a copy. */
+    @Nullable
+    OwnedState owned;
+
     /** Null until a view is watched. */
     @Nullable
     WatchedViews views;
@@ -152,6 +156,20 @@ public final class CallUses {
      * @param isRoot whether the snapshot begins at the receiver or an argument, and not at an object that was read
      */
     void watchIfShared(GraphSnapshot snapshot, LogScope scope, @Nullable Object holder, boolean isRoot) {
+        if (!snapshot.isEmpty() && OwnedState.owns(scope, holder)) {
+            owned = owned == null ? new OwnedState(this) : owned;
+            GraphSnapshot ofOthers = owned.take(snapshot, scope);
+            watchUnowned(ofOthers, scope, holder, isRoot);
+            snapshot.watchedAt = ofOthers.watchedAt;
+        } else {
+            watchUnowned(snapshot, scope, holder, isRoot);
+            if (snapshot.watchedAt != 0 && OwnedState.isDeclared(holder)) {
+                OwnedState.readByOtherCall(snapshot, this);
+            }
+        }
+    }
+
+    private void watchUnowned(GraphSnapshot snapshot, LogScope scope, @Nullable Object holder, boolean isRoot) {
         if (snapshot.isEmpty() || !scope.reliesOnUseBarriers()) {
             return;
         }
@@ -614,7 +632,7 @@ public final class CallUses {
         return group;
     }
 
-    private void open(List<WatchedSlot> slots) {
+    void open(List<WatchedSlot> slots) {
         UndoLog paused = UndoLog.pause(); // A comparison may run application code.
         try {
             for (WatchedSlot each : slots) {
@@ -650,12 +668,16 @@ public final class CallUses {
         if (group != null && group.work >= PINNED) {
             return;
         }
-        for (WatchedSlot each : window.slots) {
-            each.observe(++clock, window.method);
-            each.openWindows--;
-        }
+        close(window.slots, window.method);
         if (group != null) {
             group.isGroupOpen = false;
+        }
+    }
+
+    void close(List<WatchedSlot> slots, String method) {
+        for (WatchedSlot each : slots) {
+            each.observe(++clock, method);
+            each.openWindows--;
         }
     }
 
@@ -740,6 +762,7 @@ public final class CallUses {
             hasWalkEnded = false;
             windows.clear();
             views = null;
+            owned = null;
             isOversized |= watched.size() > SMALL;
             watched.clear();
         }

@@ -49,6 +49,10 @@ public final class LockSections {
         @Nullable
         Object monitor;
 
+        /** The receiver of a nested call that {@linkplain OwnedState owns its state}; otherwise null. */
+        @Nullable
+        Object owner;
+
         @Nullable
         WriteHistory history;
 
@@ -167,6 +171,9 @@ public final class LockSections {
         if (self != null && ThreadTraits.of(self.getClass()).isConcurrent() && Thread.holdsLock(self)) {
             ended.get(count - 1).monitor = self;
         }
+        if (OwnedState.isDeclared(self)) {
+            ended.get(count - 1).owner = self;
+        }
     }
 
     /** Ends a section that began at a position. Called while the lock is still held. */
@@ -255,6 +262,7 @@ public final class LockSections {
         }
         section.lock = null;
         section.monitor = null;
+        section.owner = null;
         if (!section.changedCopies.isEmpty()) {
             section.changedCopies = List.of();
         }

@@ -54,7 +54,7 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
         return objects;
     }
 
-    private static void addChanged(GraphSnapshot snapshot, UndoLog log, List<LoggedWrite> to) {
+    static void addChanged(GraphSnapshot snapshot, UndoLog log, List<LoggedWrite> to) {
         UndoLog paused = UndoLog.pause(); // A comparison may run application code.
         try {
             snapshot.forEachCopy(copy -> {

@@ -147,6 +147,10 @@ public final class Separation {
     private void examine(Section section, EntryCursor entry) {
         LaterWrites others = laterWrites(section);
         Object object = entry.changed();
+        Object owner = contestedOwner(section, others);
+        if (owner != null && hasOwnWrite(entry, others, section.version)) {
+            conflict(section, owner);
+        }
         if (object instanceof GraphSnapshot snapshot) {
             snapshot.forEach(each -> examineCopy(each, section, others));
         } else if (object != null
@@ -156,6 +160,26 @@ public final class Separation {
                 keptEntries.set(entry.position());
             }
         }
+    }
+
+    /**
+     * Returns the receiver of a section if it owns its state, and another thread's call has changed it since. The two
+     * calls need not share a location: undoing a new node would drop the child that the other call has given it.
+     */
+    private @Nullable Object contestedOwner(Section section, LaterWrites others) {
+        return others.hasNone(section.version) || keptLocks.contains(section.lock) ? null : section.owner;
+    }
+
+    /** A copy may also have changed after its section, through a handle that the call has returned. */
+    private boolean hasOwnWrite(EntryCursor entry, LaterWrites others, long version) {
+        List<LoggedWrite> writes = new ArrayList<>(1);
+        if (entry.changed() instanceof GraphSnapshot snapshot) {
+            LoggedWrite.addChanged(snapshot, log, writes);
+            writes.removeIf(each -> others.has(each.object(), Undo.WHOLE, version));
+        } else {
+            LoggedWrite.addTo(writes, entry, log);
+        }
+        return !writes.isEmpty();
     }
 
     private boolean hasFieldConflict(EntryCursor entry, Object object) {
@@ -205,6 +229,10 @@ public final class Separation {
 
     private void examineChangedCopies(Section section) {
         LaterWrites others = laterWrites(section);
+        Object owner = contestedOwner(section, others);
+        if (owner != null && !section.changedCopies.isEmpty()) {
+            conflict(section, owner);
+        }
         for (Object each : section.changedCopies) {
             WatchedObject watched = copies.separating(each);
             List<Object> keys = watched == null ? List.of() : watched.changedKeys(0);

@@ -30,6 +30,9 @@ final class WatchedSlot {
     /** The time of the last own change that a foreign one has followed. */
     long overwrittenAt;
 
+    /** Whether the object was read from another that {@linkplain OwnedState owns its state}. */
+    boolean hasOwner;
+
     int openWindows;
     int assignments;
 
@@ -80,7 +83,10 @@ final class WatchedSlot {
         } else {
             Saved<?, ?> before = last;
             last = before.copyAgain();
-            isForeign = isOwn ? exceeds(method, before.contents(), last.contents()) : !before.isOnlyInitializedIn(last);
+            // A field that another thread's call on the owner has set must not be taken for a filled cache.
+            isForeign = isOwn
+                    ? exceeds(method, before.contents(), last.contents())
+                    : (hasOwner && ownAt == 0) || !before.isOnlyInitializedIn(last);
         }
         ownAt = isOwn ? now : ownAt;
         if (isForeign) {

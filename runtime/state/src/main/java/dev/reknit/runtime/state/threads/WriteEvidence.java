@@ -66,6 +66,9 @@ public final class WriteEvidence implements ThreadWrites {
     @Override
     public void ending(LogScope scope, @Nullable InstanceLock held) {
         sections.unlockFrom(atOpening[scope.depth * PER_SCOPE + HELD_LOCKS]);
+        if (uses.owned != null) {
+            uses.owned.ending(scope.depth);
+        }
         sections.ending(scope, held);
     }
 

@@ -8,7 +8,8 @@
  *
  * <p>The evidence comes from {@code LockSections} for writes under a lock that was released, {@code FieldWriters} for
  * fields, {@code LastWrites} for keys and elements, {@code ArraySeparation} for arrays, and {@code CallUses} for copied
- * objects. {@code Separation} decides before anything is undone.
+ * objects. {@code Separation} decides before anything is undone. {@code OwnedState} exempts the copies of classes
+ * that declare {@code @OwnsState}.
  *
  * <p>This package reads the undo log, and adds no entry to it. It may use {@code keys}, {@code locks}, {@code touches},
  * and the packages below those.
