@@ -73,6 +73,11 @@ public final class ClassIndex {
         default boolean selectsByPackage() {
             return false;
         }
+
+        /** Returns whether an incremental build may keep a woven class although a class that it calls has changed. */
+        default boolean keepsWovenCallers() {
+            return false;
+        }
     }
 
     /** The class files that a class loader can see. */
@@ -181,6 +186,14 @@ public final class ClassIndex {
             origins.put(name, found);
         }
         return found;
+    }
+
+    /** Returns whether a class is woven again whenever another one changes, because both have the same origin. */
+    boolean isWovenTogether(String caller, String callee) {
+        return !files.keepsWovenCallers()
+                && !RawClassFile.isPlatform(callee)
+                && !origin(callee).isOutOfReach()
+                && origin(callee).equals(origin(caller));
     }
 
     boolean selectsByPackage() {

@@ -10,6 +10,7 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the instructions of a method that may mutate an object. Reads of fields and arrays are excluded, and so are
@@ -46,7 +47,7 @@ final class Effects extends MethodVisitor {
     private boolean hasOther;
     private int pendingNews;
 
-    Effects(List<Effect> into, String owner, MethodVisitor next) {
+    Effects(List<Effect> into, String owner, @Nullable MethodVisitor next) {
         super(OpenedClassReader.ASM_API, next);
         this.into = into;
         this.owner = owner;

@@ -399,6 +399,10 @@ final class Barriers extends Operands {
         // A bridge stays one call: CGLIB would take the call of its scoped copy for the bridge's target.
         boolean isBridge = (body.access() & Opcodes.ACC_BRIDGE) != 0;
         use = use != null && !isBridge && hasRoomForUse() ? use : null;
+        // A call that only reads still counts, also in the dry run, so that the method keeps all its other barriers.
+        if (use != null && body.log() >= 0 && touchRules.onlyReads(owner, name, descriptor)) {
+            use = null;
+        }
         if (use != null) {
             emit.uses.before(use, opcode, owner, name, descriptor);
         }

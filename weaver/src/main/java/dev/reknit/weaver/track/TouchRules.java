@@ -2,10 +2,12 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.ReadingMethods;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -69,6 +71,7 @@ final class TouchRules {
     private final TrackedNest nest;
     private final ClassIndex index;
     private final Escapes escapes;
+    private final ReadingMethods reading;
     private final boolean enabled;
 
     /** The barrier of an operand. */
@@ -102,6 +105,7 @@ final class TouchRules {
         this.nest = nest;
         this.index = index;
         this.escapes = escapes;
+        this.reading = new ReadingMethods(index, type.name());
         this.enabled = !nest.saved().isEmpty() || hasAtomicMethod();
     }
 
@@ -194,6 +198,28 @@ final class TouchRules {
         }
         return UseRule.ofOther(
                 opcode, owner, name, descriptor, callee != null && isForeignDefault(callee, name, descriptor));
+    }
+
+    /**
+     * Returns whether a call only reads, and so can omit its use barriers. Its arguments and result must be values: the
+     * barriers also note the routes to mutable objects, by which a rollback recognizes later writes as the call's own.
+     */
+    boolean onlyReads(String owner, String name, String descriptor) {
+        for (Type each : Type.getArgumentTypes(descriptor)) {
+            if (!isValueOrEnum(each)) {
+                return false;
+            }
+        }
+        Type result = Type.getReturnType(descriptor);
+        return !owner.startsWith("java/")
+                && result.getSort() != Type.VOID
+                && isValueOrEnum(result)
+                && reading.includes(new Use(/* isField= */ false, owner, name, descriptor));
+    }
+
+    private boolean isValueOrEnum(Type of) {
+        return of.getSort() < Type.ARRAY
+                || (of.getSort() == Type.OBJECT && (Escapes.isValue(of) || reading.isEnum(of.getInternalName())));
     }
 
     /** Returns whether any operand has a barrier. */

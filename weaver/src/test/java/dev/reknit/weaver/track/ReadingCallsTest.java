@@ -1,0 +1,121 @@
+package dev.reknit.weaver.track;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import net.bytebuddy.jar.asm.ClassVisitor;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.junit.jupiter.api.Test;
+
+/** A call gets no use barrier if it certainly only reads, and exchanges only values. */
+class ReadingCallsTest {
+    private static final String SIDE = """
+            package game;
+            public enum Side {
+                LEFT, RIGHT;
+                public Side opposite() { return values()[1 - ordinal()]; }
+            }""";
+
+    private static final String RULES = """
+            package game;
+            public class Rules {
+                static int[] table = {1, 2};
+                static java.util.List<Integer> list = new java.util.ArrayList<>();
+                private int limit;
+
+                static int arithmetic(int value) { return Math.abs(value) + table[0] + Deep.value(value); }
+                static int recursive(int value) {
+                    if (value < 0) throw new IllegalArgumentException("negative: " + value);
+                    return value == 0 ? 0 : recursive(value - 1);
+                }
+                final int finalGetter() { return limit; }
+
+                int overridable() { return limit; }
+                final int writesField() { return limit++; }
+                static int writesElement() { return table[0]++; }
+                static int cycleWithWriter(int value) { return value == 0 ? writesElement() : cycleMember(value); }
+                static int cycleMember(int value) { return cycleWithWriter(value - 1); }
+                static boolean callsCollection() { return list.add(1); }
+                static int callsLambda() { return ((java.util.function.IntSupplier) () -> table[0]++).getAsInt(); }
+                static int loadsClass(String name) throws Exception { return Class.forName(name) == null ? 0 : 1; }
+                static native int isNative();
+                static int[] returnsState() { return table; }
+                static int receivesState(int[] state) { return state[0]; }
+                static void returnsNothing() {}
+                @dev.reknit.Retry final int hasPolicy() { return limit; }
+            }""";
+
+    private static final String GAME = """
+            package game;
+            public class Game {
+                private int turn;
+
+                @dev.reknit.Checkpointed
+                void play(Rules rules, Side side) throws Exception {
+                    turn = side.ordinal() + side.opposite().name().length();
+                    Rules.arithmetic(1); Rules.recursive(1); rules.finalGetter();
+                    rules.overridable(); rules.writesField(); Rules.writesElement(); Rules.cycleWithWriter(1);
+                    Rules.cycleMember(1); Rules.callsCollection(); Rules.callsLambda(); Rules.loadsClass("x");
+                    Rules.isNative(); Rules.returnsState(); Rules.receivesState(null); Rules.returnsNothing();
+                    rules.hasPolicy();
+                }
+            }""";
+
+    private static String deep(String result) {
+        return "package game; class Deep { static int calls; static int value(int n) { return " + result + "; } }";
+    }
+
+    @Test
+    void onlyCallsThatMayWrite_areAnnounced() {
+        assertThat(announced(Build.of(SIDE, RULES, GAME, deep("n")).weave()))
+                .contains(
+                        "overridable",
+                        "writesField",
+                        "writesElement",
+                        "cycleWithWriter",
+                        "cycleMember",
+                        "callsCollection",
+                        "callsLambda",
+                        "loadsClass",
+                        "isNative",
+                        "returnsState",
+                        "receivesState",
+                        "returnsNothing",
+                        "hasPolicy")
+                .doesNotContain("ordinal", "opposite", "name", "arithmetic", "recursive", "finalGetter");
+    }
+
+    @Test
+    void indirectCalleeThatBecomesAWriter_bringsTheBarrierBack() {
+        Build changed = Build.of(SIDE, RULES, GAME, deep("n")).compile(deep("calls++"));
+
+        assertThat(announced(changed.weave())).contains("arithmetic").doesNotContain("recursive");
+    }
+
+    /** Returns the methods whose calls in the game follow a use barrier. */
+    private static Set<String> announced(Build build) {
+        Set<String> found = new TreeSet<>();
+        MethodVisitor calls = new MethodVisitor(OpenedClassReader.ASM_API) {
+            private boolean isAnnounced;
+
+            @Override
+            public void visitMethodInsn(int opcode, String owner, String name, String type, boolean isInterface) {
+                if (owner.equals(Names.USE_LOG)) {
+                    isAnnounced = !name.equals("returned");
+                } else if (isAnnounced) {
+                    found.add(name);
+                }
+            }
+        };
+        ClassVisitor methods = new ClassVisitor(OpenedClassReader.ASM_API) {
+            @Override
+            public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] thrown) {
+                return calls;
+            }
+        };
+        OpenedClassReader.of(build.classFile("game/Game")).accept(methods, 0);
+        return found;
+    }
+}
