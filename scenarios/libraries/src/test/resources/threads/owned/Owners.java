@@ -80,13 +80,15 @@ public class Owners {
         print("handle passed back", () -> documents.saveTo(handle, "new", FAIL), documents);
 
         AtomicInteger attempts = new AtomicInteger();
-        Runnable attempt = () -> documents.save("/" + attempts.incrementAndGet(), "x", attempts.get() < 3 ? FAIL : DONE);
+        Runnable attempt =
+                () -> documents.save("/" + attempts.incrementAndGet(), "x", attempts.get() < 3 ? FAIL : DONE);
         print("asynchronous retry", () -> new Uploader().upload(attempt).toCompletableFuture().join(), documents);
     }
 
     private static void hiddenWrites() {
         List<BiConsumer<Books, Runnable>> routes = List.of(
-                Books::byThreadLocal, Books::byStaticField, Books::byCallback, Books::byAwaitedTask, Books::inCopiedArray);
+                Books::byThreadLocal, Books::byStaticField, Books::byCallback, Books::byAwaitedTask,
+                Books::inCopiedArray);
         for (Supplier<Books> type : List.<Supplier<Books>>of(Books::new, OwnedBooks::new)) {
             List<Integer> totals = new ArrayList<>();
             for (BiConsumer<Books, Runnable> each : routes) {
@@ -189,7 +191,8 @@ public class Owners {
                     });
                     FAIL.run();
                 })));
-                System.out.println("service: " + outcome + " " + stock + " " + shop.tally.views + " " + shop.ledger.size());
+                System.out.println(
+                        "service: " + outcome + " " + stock + " " + shop.tally.views + " " + shop.ledger.size());
             }
         }
     }

@@ -36,6 +36,17 @@ class AssertRollsBackTest {
                 @Override public String toString() { return byName + " " + lookups; }
             }""";
 
+    /** Like a library, it keeps data in a transient field that its serialized form writes. */
+    private static final String TALLY = """
+            package org.parts;
+            public class Tally implements java.io.Serializable {
+                private transient int count;
+                public void add() { count++; }
+                private void writeObject(java.io.ObjectOutputStream out) throws java.io.IOException {
+                    out.writeInt(count);
+                }
+            }""";
+
     private static final String CALLS = """
             package com.acme;
             import org.tests.Check;
@@ -50,6 +61,7 @@ class AssertRollsBackTest {
                     Check.of("in a stage", () -> CompletableFuture.completedFuture("jam").thenAccept(cart::add).join());
                     Check.of("argument", () -> cart.move(new int[1]));
                     Check.of("transient size", new Bag()::fill);
+                    Check.of("transient data", new Votes()::vote);
                     Check.of("unwoven", () -> new ArrayList<>().add(1));
                     Check.of("other thread", () -> CompletableFuture.runAsync(() -> new Cart().add("x")).join());
                     Check.of("query", cart::size);
@@ -104,6 +116,10 @@ class AssertRollsBackTest {
                 @Override public Iterator<String> iterator() { return items.iterator(); }
                 @Override public int size() { return size; }
             }
+            class Votes {
+                private final org.parts.Tally tally = new org.parts.Tally();
+                @Checkpointed void vote() { tally.add(); }
+            }
             @Checkpointed class Effects {
                 private int count;
                 @Journaled void add() { count++; }
@@ -147,7 +163,7 @@ class AssertRollsBackTest {
     @ParameterizedTest
     @EnumSource
     void callsOfEachKind_passOnlyIfTheyAreRestored(Way way) throws Exception {
-        Project project = new Project(way, folder).unverified().module(CHECK).module(true, PART);
+        Project project = new Project(way, folder).unverified().module(CHECK).module(true, PART, TALLY);
 
         assertThat(project.module(CALLS).run("com.acme.Main"))
                 .containsExactly(
@@ -160,6 +176,8 @@ class AssertRollsBackTest {
                         "argument: passes",
                         "transient size: Bag.fill() is not rolled back: Bag.size() is 1 after the rollback, but was 0"
                                 + " before the call",
+                        "transient data: Votes.vote() is not rolled back: Votes.tally.count is 1 after the rollback,"
+                                + " but was 0 before the call",
                         "unwoven: No checkpointed call ran on this thread",
                         "other thread: No checkpointed call ran on this thread",
                         "query: No checkpointed call changed its state, so there was nothing to roll back",
@@ -196,6 +214,8 @@ class AssertRollsBackTest {
         assertThat(output).hasSize(3);
         assertThat(output.get(0)).contains("is not rolled back: Tags.map is an object that throws");
         assertThat(output.get(1)).contains("is not rolled back: Names.map is a collection of size 1");
-        assertThat(output.get(2)).contains("is not rolled back: Links.map");
+        assertThat(output.get(2))
+                .as("its data is in a superclass that stays unwoven")
+                .endsWith("passes");
     }
 }

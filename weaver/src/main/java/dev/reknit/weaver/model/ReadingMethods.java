@@ -81,8 +81,9 @@ public final class ReadingMethods {
     /** Returns whether a call runs the body in the class file, without an override or a policy such as a fallback. */
     private boolean runsAsCompiled(Use call) {
         ClassModel type = index.find(call.owner()).orElse(null);
-        MethodModel method =
-                type == null ? null : type.method(call.name(), call.descriptor()).orElse(null);
+        MethodModel method = type == null
+                ? null
+                : type.method(call.name(), call.descriptor()).orElse(null);
         if (type == null || method == null) {
             return false;
         }

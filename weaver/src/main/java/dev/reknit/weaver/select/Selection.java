@@ -18,8 +18,8 @@ import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.check.replay.ReplayCheck;
 import dev.reknit.weaver.check.replay.ReplayFallback;
 import dev.reknit.weaver.check.state.LockFreeAlternates;
-import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.check.state.OwnsStateCheck;
+import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -259,7 +259,8 @@ public final class Selection {
             Subject subject = new Subject(type, null, null, new AnnotationValues(OwnsState.class, declared), index);
             Problems found = new Problems();
             Checks.check(subject, found);
-            if (methods.stream().noneMatch(each -> each.hasState() && !each.method().isStatic())) {
+            if (methods.stream()
+                    .noneMatch(each -> each.hasState() && !each.method().isStatic())) {
                 OwnsStateCheck.checkWithoutOwnCalls(subject, found);
             }
             problems.addAll(found.all());

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class ReadingCallsTest {
     private static final String SIDE = """
             package game;
+            // Build names the file after these words: class Side
             public enum Side {
                 LEFT, RIGHT;
                 public Side opposite() { return values()[1 - ordinal()]; }

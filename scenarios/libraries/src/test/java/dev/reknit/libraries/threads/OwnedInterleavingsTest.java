@@ -109,7 +109,8 @@ class OwnedInterleavingsTest {
         }
 
         private String source(Path sources, String name, boolean isDeclared) throws IOException {
-            String text = rename(Files.readString(sources.resolve(name + ".java")).replace("package com.acme;", ""));
+            String text =
+                    rename(Files.readString(sources.resolve(name + ".java")).replace("package com.acme;", ""));
             return isDeclared ? text.replace("public class", "@OwnsState public class") : text;
         }
     }

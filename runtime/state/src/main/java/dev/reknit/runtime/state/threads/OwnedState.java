@@ -67,7 +67,8 @@ final class OwnedState {
         try {
             for (Saved<?, ?> each : snapshot.contents()) { // A referrer precedes the objects that it has led to.
                 WatchedObject watched = uses.find(each.object());
-                if (isOfAnother(each.object(), scope) || placesOfOthers.contains(each.place().owner())) {
+                if (isOfAnother(each.object(), scope)
+                        || placesOfOthers.contains(each.place().owner())) {
                     placesOfOthers.add(each.place());
                     ofOthers.add(each);
                 } else if (watched != null) {
