@@ -120,6 +120,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
         FirstRequest original = first;
         if (original != null
+                && call.guard.pausesUnsentRetries()
                 && original.isBalanced()
                 && call.unsentRetries.isPaused(call.server, original.kind(request))) {
             return PAUSED;
@@ -240,7 +241,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         /** Records whether a retry has made use of the instance that a load balancer has selected, if any. */
         private void recordTurn(boolean isSent) {
             FirstRequest original = first;
-            if (original == null || !hasUsedTurn) {
+            if (original == null || !hasUsedTurn || !call.guard.pausesUnsentRetries()) {
                 return;
             }
             if (isSent) {

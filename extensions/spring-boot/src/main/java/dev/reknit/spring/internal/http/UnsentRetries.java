@@ -5,7 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Pauses retries that pass a load balancer and are then not sent. Such a retry uses up the turn of the next instance,
- * so with a round robin the caller's next request would reach the failed instance again. Thread-safe.
+ * so with a round robin the caller's next request would reach the failed instance again. The pause also withholds
+ * retries that would have been sent, so the application has to ask for it. Thread-safe.
  *
  * <p>The pause begins with the second such retry in a row, since a single one may have met the renewal of a token. It
  * applies to one {@linkplain FirstRequest#kind kind of request}, so that other clients of the service keep their

@@ -99,6 +99,7 @@ public final class HttpSettings {
     static List<Setting> inherited(List<Setting> settings) {
         retriesUndeclaredWrites(settings);
         hasAllMeters(settings);
+        pausesUnsentRetries(settings);
         List<Setting> copies = new ArrayList<>();
         for (String name : configurations(settings)) {
             String prefix = Defaults.CONFIGS + name + "/";
@@ -158,6 +159,11 @@ public final class HttpSettings {
     /** Returns whether the disabled policies of a server have meters too. */
     public static boolean hasAllMeters(List<Setting> settings) {
         return hasDefault(settings, "meters", "all", "active");
+    }
+
+    /** Returns whether retries are paused after some have passed a load balancer without being sent. */
+    public static boolean pausesUnsentRetries(List<Setting> settings) {
+        return !hasDefault(settings, "unsentRetries", "continue", "pause");
     }
 
     private static boolean hasDefault(List<Setting> settings, String property, String byDefault, String other) {

@@ -129,9 +129,15 @@ public final class RuntimeKeys {
 
     /** Translates a setting of all HTTP servers, or of one. A host's dots separate elements, as in a variable. */
     private @Nullable String ofHttp(List<String> elements) {
-        if (elements.size() < 2 || List.of("renewed", "retried").contains(elements.get(0))) {
+        if (elements.size() < 2 || List.of("renewed", "retried", "unsent").contains(elements.get(0))) {
             String property = among(
-                    List.of(Key.ENABLED, HttpSettings.MODE, "renewedHeaders", "retriedWrites", "meters"),
+                    List.of(
+                            Key.ENABLED,
+                            HttpSettings.MODE,
+                            "renewedHeaders",
+                            "retriedWrites",
+                            "unsentRetries",
+                            "meters"),
                     elements,
                     "http");
             return switch (property) {
