@@ -98,6 +98,13 @@ class GrpcResetTest {
     }
 
     @Test
+    void serverForwardsTheResetOfItsOwnCall_isAnAnswer() {
+        response.onError(
+                Status.CANCELLED.withDescription("RST_STREAM closed stream").asException());
+        assertThat(verdictOfCancellation()).isEqualTo(Verdict.ANSWER);
+    }
+
+    @Test
     void serverAnswersWithTheCode_isAnAnswer() {
         response.onError(
                 Status.CANCELLED.withDescription("the order was cancelled").asException());

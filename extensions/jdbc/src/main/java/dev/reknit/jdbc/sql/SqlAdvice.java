@@ -2,6 +2,7 @@ package dev.reknit.jdbc.sql;
 
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.internal.SqlCondition;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
@@ -14,6 +15,7 @@ public final class SqlAdvice {
     private static final int SERVER_FULL_IN_MYSQL = 1040;
 
     private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
+    private static final int PACKET_TOO_LARGE_IN_MYSQL = 1153;
     private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
 
     /**
@@ -119,24 +121,29 @@ public final class SqlAdvice {
     }
 
     /**
-     * Returns whether PostgreSQL has reported a failure and kept the session, even if the state is that of a connection
-     * failure: for a foreign table, or a malformed request. The connection cannot be asked, because pools close it
-     * after such a state. The driver reports a lost connection with an I/O error as the cause, and the server with the
-     * severity {@code FATAL}. Severities may be translated, so the states of foreign tables count without one.
+     * Returns whether the server has rejected the statement itself, even if the state is that of a connection failure.
+     * MySQL and MariaDB end the session over an oversized request. PostgreSQL keeps it after a malformed request, or
+     * the failure of a foreign table. Its connection cannot be asked, because pools close it after such a state. But
+     * its driver reads on after an error, and adds an I/O error to the chain if the session has ended.
      */
-    public static boolean isOfWorkingSession(SQLException failure) {
-        SQLException origin = failure.getCause() instanceof SQLException ofBatch ? ofBatch : failure;
-        return origin.getClass().getName().equals("org.postgresql.util.PSQLException")
-                && origin.getCause() == null
-                && (state(origin).equals("08001") || state(origin).equals("08006") || hasSeverityError(origin));
+    public static boolean isRejectedStatement(SQLException failure) {
+        boolean isFromPostgres = false;
+        for (Throwable each : failure) {
+            if (each instanceof SQLException sql && sql.getErrorCode() == PACKET_TOO_LARGE_IN_MYSQL) {
+                return true;
+            }
+            if (each instanceof IOException) {
+                return false;
+            }
+            isFromPostgres |= isReportOfPostgres(each);
+        }
+        return isFromPostgres;
     }
 
-    private static boolean hasSeverityError(SQLException ofPostgres) {
+    private static boolean isReportOfPostgres(Throwable failure) {
         try {
-            Object report =
-                    ofPostgres.getClass().getMethod("getServerErrorMessage").invoke(ofPostgres);
-            return report != null
-                    && "ERROR".equals(report.getClass().getMethod("getSeverity").invoke(report));
+            return failure.getClass().getName().equals("org.postgresql.util.PSQLException")
+                    && failure.getClass().getMethod("getServerErrorMessage").invoke(failure) != null;
         } catch (ReflectiveOperationException otherVersion) {
             return false;
         }

@@ -336,7 +336,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     final void failed(SQLException failure) {
         if (SqlAdvice.condition(failure) == SqlCondition.CONFLICT && !SqlAdvice.isLockTimeout(failure)) {
             TransactionFailures.add(failure, source, Reason.CONFLICT);
-        } else if (!SqlAdvice.isOfWorkingSession(failure)) {
+        } else if (!SqlAdvice.isRejectedStatement(failure)) {
             isDisconnected |= source.noteIfOutage(failure, Reason.LOST_CONNECTION);
         }
         try {

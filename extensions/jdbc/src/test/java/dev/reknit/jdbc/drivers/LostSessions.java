@@ -106,7 +106,7 @@ abstract class LostSessions {
     }
 
     @Test
-    void valueOfAnAtomicStepExceedsThePacketLimit_refundsAtTheFifthLoss() {
+    void valueOfAnAtomicStepExceedsThePacketLimit_refundsAtOnce() {
         pool.setJdbcUrl(url);
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         RecordedEvents events = new RecordedEvents();
@@ -132,10 +132,8 @@ abstract class LostSessions {
         } finally {
             Stores.of(environment).close();
         }
-        assertThat(steps).containsExactly("charge", "book", "book", "book", "book", "book", "refund");
-        assertThat(events.withCode(WorkflowCode.WORKFLOW_STEP_REPEATED))
-                .hasSize(4)
-                .allMatch(each -> each.toString().contains("book"));
+        assertThat(steps).containsExactly("charge", "book", "refund");
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_STEP_REPEATED)).isEmpty();
         assertThat(Program.sum(direct)).isZero();
     }
 }

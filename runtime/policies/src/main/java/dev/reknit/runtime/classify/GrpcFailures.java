@@ -65,10 +65,19 @@ public final class GrpcFailures implements Classifier {
         return millis < 0 ? verdict.with(Repeat.NEVER) : verdict.after(Duration.ofMillis(millis));
     }
 
-    /** Returns whether the peer has reset the stream, by the descriptions of the Netty and OkHttp transports. */
+    /**
+     * Returns whether the peer has reset the stream. Only the description tells that from the caller's own
+     * cancellation, so any description but those of the Netty and OkHttp transports is an answer.
+     */
     private static boolean isReset(Throwable failure) {
-        return DESCRIPTION.read(STATUS.read(failure)) instanceof String description
-                && (description.startsWith("RST_STREAM closed stream") || description.endsWith("\nRst Stream"));
+        String description = ownDescription(failure);
+        return description.startsWith("RST_STREAM closed stream") || description.endsWith("\nRst Stream");
+    }
+
+    /** Returns the description of a status that the client has created; empty for one that a server has forwarded. */
+    private static String ownDescription(Throwable failure) {
+        boolean hasTrailers = KEYS.read(TRAILERS.read(failure)) instanceof Set<?> keys && !keys.isEmpty();
+        return !hasTrailers && DESCRIPTION.read(STATUS.read(failure)) instanceof String description ? description : "";
     }
 
     /** Returns whether a message or its metadata exceeds a fixed limit, which the next attempt would exceed again. */
@@ -113,13 +122,11 @@ public final class GrpcFailures implements Classifier {
         if (isTooLarge(failure)) {
             return true;
         }
-        Object status = STATUS.read(failure);
-        // A server may forward the same status from one of its own calls, but in that case the failure has trailers.
-        if (!(DESCRIPTION.read(status) instanceof String description)
-                || (KEYS.read(TRAILERS.read(failure)) instanceof Set<?> keys && !keys.isEmpty())) {
+        String description = ownDescription(failure);
+        if (description.isEmpty()) {
             return false;
         }
-        return switch (String.valueOf(CODE.read(status))) {
+        return switch (String.valueOf(CODE.read(STATUS.read(failure)))) {
             case "DEADLINE_EXCEEDED" ->
                 description.startsWith("ClientCall started after") || failure.getCause() instanceof TimeoutException;
             case "CANCELLED" -> CANCELLED.matcher(description).matches();

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides whether an atomic step runs again after its own transaction has failed. Thread-safe.
  *
- * <p>A step can end its own connection, as with an oversized value or a statement that outlasts the socket's timeout.
- * One such loss looks like an outage, so only their number is limited. An outage counts once, however long it lasts,
- * because the store has to release and claim the run before the step runs again.
+ * <p>A step can end its own connection, as with a statement that outlasts the socket's timeout. Unless the server
+ * names the cause, one such loss looks like an outage, so only their number is limited. An outage counts once, however
+ * long it lasts, because the store has to release and claim the run before the step runs again.
  */
 public final class StepRepeats {
     /** The loss of a connection that is the step's outcome, counted without interruption in this process. */
