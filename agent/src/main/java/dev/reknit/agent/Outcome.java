@@ -74,8 +74,8 @@ final class Outcome {
 
     /**
      * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied,
-     * idempotency, deferred work or state. Problems with rules are logged because a rule is not written beside the code that
-     * it affects.
+     * idempotency, deferred work or state. Problems with rules are logged because a rule is not written beside the code
+     * that it affects.
      */
     private void logIfImportant(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {
@@ -104,6 +104,7 @@ final class Outcome {
         return code == WeaveCode.IDEMPOTENCY_UNDECLARED
                 || code == WeaveCode.HTTP_CLASSIFIER_MISSING
                 || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
+                || code == WeaveCode.REST_CLIENT_UNGUARDED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY

@@ -184,7 +184,9 @@ public final class DeferredWork {
         return FUNCTIONS.contains(name) ? "guard what it calls" : "";
     }
 
-    /** Whether {@code reknit-async} handles the type, or a {@link DeferredResult} service has it as its type argument. */
+    /**
+     * Whether {@code reknit-async} handles the type, or a {@link DeferredResult} service has it as its type argument.
+     */
     private static boolean hasService(Type result, ClassIndex index) {
         String name = result.getInternalName();
         boolean isAsyncType = !Parts.adapterArtifacts(result.getClassName()).isEmpty();

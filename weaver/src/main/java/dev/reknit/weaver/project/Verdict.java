@@ -21,6 +21,7 @@ final class Verdict {
             WeaveCode.STATE_WRITTEN_CONCURRENTLY,
             WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
+            WeaveCode.REST_CLIENT_UNGUARDED,
             WeaveCode.STATE_MODULE_UNWOVEN,
             WeaveCode.STATE_CONSTANT_UNEQUAL,
             WeaveCode.WORKFLOW_FAILURES_UNDECLARED,

@@ -130,6 +130,7 @@ public final class Selection {
         problems.addAll(StateGaps.warnings(plan(), index));
         problems.addAll(UndeclaredIdempotency.warnings(plan(), index, configured));
         problems.addAll(UnprefixedAttributes.warnings(plan(), index));
+        problems.addAll(InterfaceMethods.warnings(type, index));
         if (hints) {
             problems.addAll(Multiplied.warnings(type, methods, index));
             problems.addAll(SharedPolicies.warnings(type, methods, index));

@@ -51,6 +51,7 @@ public enum WeaveCode implements Condition {
     EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
     RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
+    REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
     METHOD_RETURNS_UNFINISHED_CALL("method returns a call or a response that is completed later"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
     STATE_LAZY_EVALUATED("saving evaluates a lazy value"),
