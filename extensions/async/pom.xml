@@ -81,4 +81,23 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Maven Central demands a javadoc jar, and all classes are internal. Only the provider is documented. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <configuration>
+                            <legacyMode>true</legacyMode>
+                            <excludePackageNames combine.self="override"/>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

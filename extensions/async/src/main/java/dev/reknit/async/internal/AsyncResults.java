@@ -4,8 +4,8 @@ import dev.reknit.runtime.DeferredResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only provider of this artifact. Every library is optional, so an adapter is loaded only when a method declares its
- * type. The weaver knows the same types and their dependencies from {@code Parts.adapterArtifacts}.
+ * The only provider of this artifact. Every library is optional, so an adapter is loaded only when a method declares
+ * its type. The weaver knows the same types and their dependencies from {@code Parts.adapterArtifacts}.
  */
 public final class AsyncResults implements DeferredResult<Void> {
     @Override
