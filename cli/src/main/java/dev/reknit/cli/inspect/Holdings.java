@@ -39,14 +39,13 @@ public final class Holdings {
     private final Set<Identity> renamed = new HashSet<>();
     private final Set<String> skipped = new LinkedHashSet<>();
     private final Map<Long, Identity> names = new HashMap<>();
-    private final Set<Long> filed = new HashSet<>();
     private final Map<Long, Long> marks = new HashMap<>();
     private final Map<Long, Checkpoint> byNumber = new HashMap<>();
     private final Map<UUID, UnitRecord> inDoubt = new LinkedHashMap<>();
 
     /**
-     * The names of all declared objects, once {@link #named} has needed that of a removed one. {@link #names} omits
-     * those, since a journal that is retained for backups can have millions.
+     * The names in all files and declarations, once {@link #named} has needed that of a removed object. {@link #names}
+     * omits those, since a journal that is retained for backups can have millions.
      */
     private @Nullable Map<Long, Identity> declaredNames;
 
@@ -107,14 +106,15 @@ public final class Holdings {
     }
 
     private void forgetName(long number) {
-        if (!filed.contains(number)) {
-            hasRemovals |= names.remove(number) != null;
-        }
+        hasRemovals |= names.remove(number) != null;
     }
 
     private Map<Long, Identity> declaredNames() {
         if (declaredNames == null) {
             Map<Long, Identity> all = new HashMap<>();
+            byNumber.values()
+                    .forEach(each ->
+                            all.put(each.header().number(), each.header().identity()));
             index.store().read(index.store().first(), JournalRecord.reader(record -> {
                 if (record instanceof JournalRecord.Declared declared) {
                     all.put(declared.object(), identityOf(declared));
@@ -126,7 +126,6 @@ public final class Holdings {
     }
 
     private void add(StoredCheckpoint file) {
-        filed.add(file.header().number());
         byNumber.put(file.number(), new Checkpoint(file.snapshot(), file.header()));
         names.put(file.header().number(), file.owner());
     }

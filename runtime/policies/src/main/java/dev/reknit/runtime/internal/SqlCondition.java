@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The meaning of a database error. Classifiers, transactions, stores and workflows all read it from this table.
  *
  * <p>A constant lists SQL states, classes of states (two characters), and error codes of MySQL and MariaDB (after a
- * {@code #}). A state takes precedence over a code, and a code over a class. Codes count only with the states that these
- * servers share among unrelated errors, because other databases use the same numbers.
+ * {@code #}). A state takes precedence over a code, and a code over a class. Codes count only with the states that
+ * these servers share among unrelated errors, because other databases use the same numbers.
  */
 public enum SqlCondition {
     /** The server could not be reached, or does not accept connections yet. */

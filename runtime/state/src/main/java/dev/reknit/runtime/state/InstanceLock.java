@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #leave} returns to the noted hold count, whether or not the call has acquired the lock.
  * </ol>
  *
- * <p>Work that is not a call uses {@link #await()} and {@code unlock}. A thread that serves several objects must not wait
- * for a call, so it uses {@link #tryLockAhead} and {@link #atEndOfCall} instead ({@link Handover}).
+ * <p>Work that is not a call uses {@link #await()} and {@code unlock}. A thread that serves several objects must not
+ * wait for a call, so it uses {@link #tryLockAhead} and {@link #atEndOfCall} instead ({@link Handover}).
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -454,13 +454,11 @@ public final class InstanceLock extends ReentrantLock {
 
     // ---- handing the lock over to background work
 
-    /** Acquires the lock before any call that waits for it, unless the running call goes on for some milliseconds. */
-    @Internal
-    public boolean tryLockAhead() {
-        return tryLockAhead(/* sharers= */ 1);
-    }
-
-    /** As {@link #tryLockAhead()}, but divides the wait among some tasks, unless the lock is {@link #reserve reserved}. */
+    /**
+     * Acquires the lock before any call that waits for it, unless the running call goes on for some milliseconds.
+     *
+     * @param sharers the number of tasks among which that wait is divided, unless the lock is {@link #reserve reserved}
+     */
     @Internal
     public boolean tryLockAhead(int sharers) {
         boolean isLocked = super.tryLock();

@@ -55,8 +55,8 @@ public final class CommitFailures {
     }
 
     /**
-     * Returns where an atomic call's own transaction has met the conflicts and outages that have caused an exception. If
-     * Spring's rollback has failed, only the exception that it has replaced counts.
+     * Returns where an atomic call's own transaction has met the conflicts and outages that have caused an exception.
+     * If Spring's rollback has failed, only the exception that it has replaced counts.
      */
     public static Stream<TransactionFailures.Origin> ofOwnTransaction(Throwable failure) {
         Throwable replaced = causes(failure)

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.encoding.Audit;
@@ -9,7 +8,6 @@ import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.HeldLocks;
-import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
@@ -266,11 +264,10 @@ final class ReflectedWrites {
      * between. Called by any thread.
      */
     private void submitStep(@Nullable Audit running) {
-        CheckpointWriter writer = binding.object().store().writer();
-        InstanceLock lock = binding.object().lock();
-        var unused = writer.submit(() -> {
-            boolean hasRun =
-                    writer.isBetweenCalls(lock) && BetweenCalls.run(lock, () -> watchList.suspend(() -> step(running)));
+        ObjectContext object = binding.object();
+        var unused = object.store().writer().submit(() -> {
+            boolean hasRun = BetweenCalls.runAhead(
+                    object, BetweenCalls.WAIT_NANOS, () -> watchList.suspend(() -> step(running)));
             if (!hasRun) { // Calls keep the lock busy, so start again later.
                 schedule();
             }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
@@ -23,11 +24,8 @@ final class CheckpointMerge {
     /** The total size of the increments, relative to the full checkpoint, at which a merge is due. */
     private static final double MAX_SHARE = 0.5;
 
-    /** The wait for a running call. If that is too short, the next checkpoint merges again. */
-    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /** That wait while the writer has nothing else to do. */
-    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The wait for a running call while the writer has nothing else to do. After it, the next checkpoint merges. */
+    private static final long IDLE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ObjectContext object;
     private final StoreContext store;
@@ -78,9 +76,7 @@ final class CheckpointMerge {
         }
         CheckpointHeader header = newest.header().asFull();
         merge.keep(header.root()); // Keeps all that is reachable from the durable object.
-        if (!store.writer()
-                .tryLockWhileIdle(
-                        object.lock(), MIN_WAIT_NANOS, store.isStopping() ? MIN_WAIT_NANOS : MAX_WAIT_NANOS)) {
+        if (!BetweenCalls.tryLockAhead(object, BetweenCalls.WAIT_NANOS, store.isStopping() ? 0 : IDLE_WAIT_NANOS)) {
             return null;
         }
         forgetUnreachableAndUnlock();

@@ -73,7 +73,9 @@ final class CheckpointRequest implements ObjectTask {
         return reason == CheckpointReason.SHUTDOWN || object.store().isDraining();
     }
 
-    /** Only the final checkpoint is logged. Otherwise the requester receives the exception, or a trigger tries again. */
+    /**
+     * Only the final checkpoint is logged. Otherwise the requester receives the exception, or a trigger tries again.
+     */
     private RuntimeException timeout() {
         if (!isPartOfStop()) {
             return new LockTimeoutException("No checkpoint of " + object

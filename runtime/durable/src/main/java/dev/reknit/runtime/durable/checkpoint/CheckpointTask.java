@@ -4,6 +4,7 @@ import dev.reknit.FaultToleranceException;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.CheckpointStatus;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.CheckpointView;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
@@ -146,7 +147,7 @@ final class CheckpointTask implements ObjectTask {
             throw notReady();
         }
         if (seemsUnchanged()) {
-            if (!store.writer().isBetweenCalls(object.lock())) {
+            if (!BetweenCalls.runAhead(object, BetweenCalls.WAIT_NANOS, () -> true)) {
                 return false;
             }
             if (seemsUnchanged() && !unsaved.auditFindsChanges(isFinalCheckpoint())) { // Finds writes by reflection.
@@ -154,8 +155,7 @@ final class CheckpointTask implements ObjectTask {
             }
         }
         long start = clock.nanoTime();
-        if (!store.writer()
-                .tryLockWhileIdle(object.lock(), /* minNanos= */ 0, store.isStopping() ? 0 : IDLE_WAIT_NANOS)) {
+        if (!BetweenCalls.tryLockAhead(object, /* minNanos= */ 0, store.isStopping() ? 0 : IDLE_WAIT_NANOS)) {
             return false;
         }
         if (!object.isReady()) { // The call that held the lock may have closed the object.
@@ -400,7 +400,7 @@ final class CheckpointTask implements ObjectTask {
                     () -> object.isReady() && journal.forCheckpoint().finishFileStep();
             boolean continues = true;
             while (continues) {
-                continues = object.store().writer().isBetweenCalls(object.lock()) && journal.betweenCalls(step);
+                continues = BetweenCalls.runAhead(object, BetweenCalls.WAIT_NANOS, () -> journal.betweenCalls(step));
             }
         });
     }

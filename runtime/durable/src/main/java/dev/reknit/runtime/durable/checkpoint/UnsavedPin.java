@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.CheckpointStatus;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.context.ObjectContext;
@@ -186,8 +187,8 @@ final class UnsavedPin {
         return object.store().writer().submit(() -> {
             Clock clock = object.store().environment().clock();
             long start = clock.nanoTime();
-            boolean isComplete = object.store().writer().isBetweenCalls(object.lock())
-                    && journal.betweenCalls(this::compareWatched)
+            boolean isComplete = BetweenCalls.runAhead(
+                            object, BetweenCalls.WAIT_NANOS, () -> journal.betweenCalls(this::compareWatched))
                     && compareEvicted();
             if (isComplete) {
                 comparisonNanos = clock.nanoTime() - start;

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.FaultToleranceException;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
@@ -82,14 +83,8 @@ final class CompactionPoint {
 
     /** As {@link #awaitSettled}, where compaction can do without. Only one long call is awaited in vain. */
     private boolean isSettledSoon(DurableObject durable) {
-        if (busy == null) {
-            return awaitSettled(durable);
-        }
-        boolean isLocked = durable.lock().tryLockAhead();
-        if (isLocked) {
-            durable.lock().unlock();
-        }
-        return isLocked && awaitSettled(durable);
+        return (busy == null || BetweenCalls.runAhead(durable.context(), /* maxNanos= */ 0, () -> true))
+                && awaitSettled(durable);
     }
 
     /** Waits until no call is running on an object, and no enclosing call can roll back its changes. */

@@ -1,7 +1,9 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -319,8 +321,9 @@ public final class Compactor implements StoreExtension {
         DurableObject busy = runCompaction(point, maxFileOwners, /* isFull= */ false) ? null : point.busy();
         if (busy != null && !store.writer().isPostponed(busy.context())) {
             // Waits like a checkpoint, so that a call which hangs is reported.
-            var unused =
-                    store.writer().submit(busy.context(), () -> store.writer().isBetweenCalls(busy.lock()));
+            ObjectContext object = busy.context();
+            var unused = store.writer()
+                    .submit(object, () -> BetweenCalls.runAhead(object, BetweenCalls.WAIT_NANOS, () -> true));
         }
     }
 

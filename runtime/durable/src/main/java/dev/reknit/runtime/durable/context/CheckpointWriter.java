@@ -28,16 +28,14 @@ import org.jspecify.annotations.Nullable;
  * The single thread that writes the checkpoints of a store, so that calls neither wait for them nor interrupt them. The
  * thread exits when it is idle.
  *
- * <p>The thread serves all objects, so it does not wait for a call while another task is queued. An {@link ObjectTask} that meets one is {@linkplain
- * PostponedTasks postponed}, and runs before the other queued tasks once that call has ended.
+ * <p>The thread serves all objects, so it does not wait for a call while another task is queued. An {@link ObjectTask}
+ * that meets a call is {@linkplain PostponedTasks postponed}, and runs before the other queued tasks once that call has
+ * ended.
  */
 public final class CheckpointWriter {
     private static final long DEADLOCK_CHECK_MILLIS = 250;
     private static final String REMEDY =
             "call Checkpoints after you have released that lock, or use Checkpoints.request";
-
-    /** The longest wait of {@link #isBetweenCalls}. */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Executor executor;
     private final PostponedTasks postponed = new PostponedTasks();
@@ -117,26 +115,14 @@ public final class CheckpointWriter {
         return postponed.has(object);
     }
 
-    /** Acquires a lock within a task. Waits for a call beyond {@code minNanos} only while no other task is queued. */
-    public boolean tryLockWhileIdle(InstanceLock lock, long minNanos, long maxNanos) {
-        long began = System.nanoTime();
-        // The threads of another executor also serve other writers, whose tasks are not counted here.
-        long idleNanos = executor instanceof ThreadPoolExecutor ? maxNanos : Math.min(maxNanos, PAUSE_NANOS);
-        while (!lock.tryLockAhead(Math.max(0, queued.get()) + 1)) {
-            if (System.nanoTime() - began >= (queued.get() > 0 ? minNanos : idleNanos)) {
-                return false;
-            }
-        }
-        return true;
+    /** Returns the number of tasks that wait for the thread. */
+    public int queued() {
+        return Math.max(0, queued.get());
     }
 
-    /** Returns whether the running call, if any, has ended after a short {@link #tryLockWhileIdle wait}. */
-    public boolean isBetweenCalls(InstanceLock lock) {
-        boolean isLocked = tryLockWhileIdle(lock, /* minNanos= */ 0, PAUSE_NANOS);
-        if (isLocked) {
-            lock.unlock();
-        }
-        return isLocked;
+    /** Returns false if the threads also serve other writers, whose tasks {@link #queued} does not count. */
+    public boolean hasOwnThread() {
+        return executor instanceof ThreadPoolExecutor;
     }
 
     /**

@@ -565,8 +565,8 @@ public final class DurableStore {
     // ---- shutdown
 
     /**
-     * Checkpoints the changed objects of some stores when the JVM exits. The objects stay open, since calls may continue
-     * until the process exits.
+     * Checkpoints the changed objects of some stores when the JVM exits. The objects stay open, since calls may
+     * continue until the process exits.
      */
     public static void end(List<DurableStore> stores) {
         GracePeriod grace = new GracePeriod();

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Saves the objects of a store that stops while other threads use them. All stores {@link #begin} before any waits, so
- * that a hanging call delays no idle object. The exit of the JVM then only runs {@link #finish}. A close also {@linkplain
- * #drain awaits} the running calls, stops admitting objects, and ends with {@link #close}. Not thread-safe.
+ * that a hanging call delays no idle object. The exit of the JVM then only runs {@link #finish}. A close also
+ * {@linkplain #drain awaits} the running calls, stops admitting objects, and ends with {@link #close}. Not thread-safe.
  */
 final class FinalSaves {
     /** How often an object is checkpointed while other threads keep changing it. */

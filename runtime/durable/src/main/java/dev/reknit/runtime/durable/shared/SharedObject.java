@@ -6,6 +6,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
@@ -422,10 +423,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     private void awaitLock(long limitNanos) {
-        for (long began = System.nanoTime(); !lock.tryLockAhead(); ) {
-            if (System.nanoTime() - began >= limitNanos) {
-                throw new LockTimeoutException(identity + " is still held by " + lock.runningCall() + ". Try again");
-            }
+        if (!BetweenCalls.tryLockAhead(copy.durable().context(), limitNanos, limitNanos)) {
+            throw new LockTimeoutException(identity + " is still held by " + lock.runningCall() + ". Try again");
         }
     }
 
