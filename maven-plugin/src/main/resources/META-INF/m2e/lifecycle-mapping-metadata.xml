@@ -4,6 +4,7 @@
         <pluginExecution>
             <pluginExecutionFilter>
                 <goals>
+                    <goal>prepare</goal>
                     <goal>weave</goal>
                     <goal>weave-tests</goal>
                 </goals>

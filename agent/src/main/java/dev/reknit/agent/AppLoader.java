@@ -49,6 +49,9 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
 
     private final ClassScan scan = new ClassScan(this);
 
+    /** Null unless the option {@code library} is set. */
+    final @Nullable LoadedLibraries libraries;
+
     /**
      * The class file that was read last. It is cached because several consecutive steps of weaving a class read its
      * superclass, and each read searches all modules of the JDK.
@@ -62,6 +65,12 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         this.rules = rules;
         this.appLoaders = appLoaders;
         this.tracking = new TrackingDecisions(index, this);
+        Options options = appLoaders.options();
+        this.libraries = options.library().isEmpty() ? null : new LoadedLibraries(this, options);
+    }
+
+    TrackingDecisions tracking() {
+        return tracking;
     }
 
     /** Returns the weaver for this loader, with its rules. */
@@ -147,7 +156,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     @Override
     public boolean isOwn(String name, String subclass) {
         ClassLoader from = loader.get();
-        if (from == null) {
+        if (from == null || appLoaders.options().isLibrary(name)) {
             return false;
         }
         if (from == ClassLoader.getSystemClassLoader()) {
@@ -200,7 +209,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     @Override
     public Origin origin(String name) {
         ClassLoader from = loader.get();
-        if (from == null) {
+        if (from == null || appLoaders.options().isLibrary(name)) {
             return Origin.DEPENDENCY;
         }
         Origin found = Origin.in(from, name);

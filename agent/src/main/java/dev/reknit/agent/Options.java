@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param exclude patterns of class names that are not woven, even if they are included
  * @param state patterns of the classes that belong to the application, in whatever jar or folder they are; if empty, the
  *     deprecated package rule selects them
+ * @param library patterns of the classes of the libraries to weave
  * @param rules rule files, which precede those that the agent finds by itself
  * @param tracking whether classes record the changes of checkpointed calls in the undo log
  * @param report the file for the weave report, which is written at exit; null for none
@@ -30,12 +31,13 @@ record Options(
         List<ClassNamePattern> include,
         List<ClassNamePattern> exclude,
         List<ClassNamePattern> state,
+        List<ClassNamePattern> library,
         List<Path> rules,
         boolean tracking,
         @Nullable Path report,
         List<Path> scan,
         List<String> mistakes) {
-    private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan, state";
+    private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan, state, library";
     private static final String PROPERTY = "reknit.agent.";
 
     // Parses the options. Uses plain loops, because the first use of a stream or lambda slows down start-up.
@@ -63,8 +65,17 @@ record Options(
         return options.build();
     }
 
-    /** Returns whether a class is included and not excluded. Its name may have dots or slashes. */
+    /** Returns whether a class may be woven as the application's. Its name may have dots or slashes. */
     boolean covers(String name) {
+        return !isLibrary(name) && isIncluded(name);
+    }
+
+    /** Returns whether the option {@code library} selects a class that is not excluded. */
+    boolean isLibrary(String name) {
+        return !library.isEmpty() && ClassNamePattern.select(name, library, exclude);
+    }
+
+    private boolean isIncluded(String name) {
         return (include.isEmpty() && exclude.isEmpty()) || ClassNamePattern.select(name, include, exclude);
     }
 
@@ -91,6 +102,11 @@ record Options(
                 found.add("state=".concat(each.toString()));
             }
         }
+        for (ClassNamePattern each : library) {
+            if (!each.isUsed()) {
+                found.add("library=".concat(each.toString()));
+            }
+        }
         return found;
     }
 
@@ -98,6 +114,7 @@ record Options(
         private final List<ClassNamePattern> include = new ArrayList<>();
         private final List<ClassNamePattern> exclude = new ArrayList<>();
         private final List<ClassNamePattern> state = new ArrayList<>();
+        private final List<ClassNamePattern> library = new ArrayList<>();
         private final List<Path> rules = new ArrayList<>();
         private final List<Path> scan = new ArrayList<>();
         private final List<String> mistakes = new ArrayList<>();
@@ -117,6 +134,7 @@ record Options(
                 case "include" -> addPattern(include, key, value);
                 case "exclude" -> addPattern(exclude, key, value);
                 case "state" -> addPattern(state, key, value);
+                case "library" -> addPattern(library, key, value);
                 case "rules" -> addRules(value);
                 case "tracking" -> setTracking(value);
                 case "report" -> setReport(value);
@@ -194,6 +212,7 @@ record Options(
             replace(include, other.include);
             replace(exclude, other.exclude);
             replace(state, other.state);
+            replace(library, other.library);
             replace(rules, other.rules);
             replace(scan, other.scan);
             mistakes.addAll(other.mistakes);
@@ -212,6 +231,7 @@ record Options(
                     include,
                     exclude,
                     state,
+                    library,
                     rules,
                     tracking == null || tracking,
                     report,

@@ -5,6 +5,7 @@ import dev.reknit.agent.log.WeaveLog;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaving;
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.WeaveReport;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ final class Outcome {
     private final Options options;
     private final RuleFiles rules;
     private final Set<List<String>> reportedDeferrals = ConcurrentHashMap.newKeySet();
+    private final Set<String> warnedLocations = ConcurrentHashMap.newKeySet();
 
     /** The lines for the attaching command; null unless they are being collected. Guarded by {@code this}. */
     private @Nullable List<String> lines;
@@ -128,6 +130,15 @@ final class Outcome {
         return annotation.startsWith("Journaled")
                 || annotation.startsWith("Atomic")
                 || (annotation.startsWith("Checkpointed") && of.durable() != null);
+    }
+
+    /** Logs a warning about a class, given by its internal name, once for each jar or folder. */
+    void warn(ClassLoader loader, String name, WeaveCode code, String reason) {
+        if (warnedLocations.add(code + " " + Origin.in(loader, name).location())) {
+            String className = name.replace('/', '.');
+            connectLog();
+            log.doubtful(loader, className, code.with("", "", className + ": " + reason).text());
+        }
     }
 
     /** Reports that a class was woven. */

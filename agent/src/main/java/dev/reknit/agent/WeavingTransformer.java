@@ -1,14 +1,21 @@
 package dev.reknit.agent;
 
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.fields.FieldRole;
+import dev.reknit.weaver.LibraryStamp;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
+import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
+import java.net.URISyntaxException;
 import java.security.ProtectionDomain;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +100,8 @@ final class WeavingTransformer implements ClassFileTransformer {
             String name,
             boolean isLoaded,
             @Nullable ProtectionDomain domain,
-            byte[] classFile) {
+            byte[] classFile)
+            throws IOException, URISyntaxException {
         if (name.equals("org/slf4j/LoggerFactory")) {
             outcome.slf4jUsed();
         }
@@ -104,7 +112,9 @@ final class WeavingTransformer implements ClassFileTransformer {
             appLoader.scan().before(name, raw, loader, domain, options);
         }
         byte[] woven = null;
-        if (options.covers(name)) {
+        if (appLoader.libraries != null && options.isLibrary(name)) {
+            woven = weaveLibrary(appLoader.libraries, module, loader, name, isLoaded, classFile);
+        } else if (options.covers(name)) {
             boolean staysUnwoven = tryToLetPass(appLoader, name, raw, appLoaders.parents(loader, domain), domain);
             woven = staysUnwoven ? null : weave(module, loader, name, isLoaded, classFile);
         }
@@ -114,6 +124,23 @@ final class WeavingTransformer implements ClassFileTransformer {
         // A class loader is also made to delegate Reknit's classes, so that the woven classes it defines find them.
         byte[] delegating = loaderRewriter.rewrite(woven == null ? classFile : woven, appLoader.index());
         return delegating == null ? woven : delegating;
+    }
+
+    /** A library is woven whole or not at all, so it stays unwoven if some of its classes may be loaded already. */
+    private byte @Nullable [] weaveLibrary(
+            LoadedLibraries libraries, @Nullable Module module, ClassLoader loader, String name, boolean isLoaded, byte[] classFile)
+            throws IOException, URISyntaxException {
+        AppLoader appLoader = appLoaders.of(loader);
+        if ((isLoaded && !appLoader.isWovenAtLoad(name)) || LibraryStamp.isOn(classFile) || new RawClassFile(classFile).hasTextBeginning(Marks.WOVEN)) {
+            return null;
+        }
+        if (attached || !options.tracking() || !appLoader.seesRuntime()) {
+            outcome.warn(loader, name, WeaveCode.LIBRARY_UNWOVEN, "its library is not woven: that needs tracking, an agent that starts with the program, and a class loader that delegates dev.reknit to its parent");
+            return null;
+        }
+        modules.connect(module);
+        appLoader.wovenAtLoad(name);
+        return libraries.weave(loader, name, classFile, outcome);
     }
 
     /**
@@ -170,7 +197,14 @@ final class WeavingTransformer implements ClassFileTransformer {
             appLoader.wovenAtLoad(name);
         }
         outcome.woven(loader, weaving.report());
+        if (options.isState(name) && hasTransientState(appLoader.index().whole(weaving.classFile())) && Origin.in(loader, name).isJar()) {
+            outcome.warn(loader, name, WeaveCode.LIBRARY_WOVEN_AS_STATE, "the option state selects it, so its transient fields are not rolled back, and a library may keep its data there; if its jar is a library, select it with the option library instead, or with none if it is in durable state");
+        }
         return weaving.classFile();
+    }
+
+    private static boolean hasTransientState(ClassModel woven) {
+        return Application.isWovenAsState(woven) && woven.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT);
     }
 
     /**

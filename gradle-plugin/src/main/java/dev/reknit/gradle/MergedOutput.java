@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The output files of several compilers, merged into one tree. */
 final class MergedOutput {
@@ -60,7 +58,7 @@ final class MergedOutput {
     void write(Path destination, Map<String, byte[]> replacements) throws IOException {
         for (Map.Entry<String, Path> each : FileTrees.list(destination).entrySet()) {
             if (!files.containsKey(each.getKey())) {
-                delete(destination, destination.resolve(each.getKey()));
+                FileTrees.delete(destination, destination.resolve(each.getKey()));
             }
         }
         for (Map.Entry<String, byte[]> each : files.entrySet()) {
@@ -70,19 +68,6 @@ final class MergedOutput {
                 Files.createDirectories(target.getParent());
                 Files.write(target, content);
             }
-        }
-    }
-
-    /** Deletes a file, and any parent folders that become empty, because those would become entries of the jar. */
-    private static void delete(Path root, Path file) throws IOException {
-        Files.delete(file);
-        Path parent = Objects.requireNonNull(file.getParent());
-        boolean empty;
-        try (Stream<Path> rest = Files.list(parent)) {
-            empty = rest.findAny().isEmpty();
-        }
-        if (empty && !parent.equals(root)) {
-            delete(root, parent);
         }
     }
 }

@@ -1,12 +1,18 @@
 package dev.reknit.gradle;
 
+import java.io.File;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.gradle.api.GradleException;
 import org.gradle.api.Plugin;
 import org.gradle.api.Project;
 import org.gradle.api.artifacts.Configuration;
+import org.gradle.api.artifacts.component.ModuleComponentIdentifier;
 import org.gradle.api.artifacts.component.ProjectComponentIdentifier;
+import org.gradle.api.artifacts.result.ResolvedArtifactResult;
 import org.gradle.api.file.ConfigurableFileCollection;
 import org.gradle.api.file.Directory;
 import org.gradle.api.file.DirectoryProperty;
@@ -92,11 +98,27 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                 .from(runtime.getIncoming()
                         .artifactView(view -> view.componentFilter(id -> id instanceof ProjectComponentIdentifier))
                         .getFiles());
+        task.getDependencies()
+                .set(runtime.getIncoming()
+                        .artifactView(view -> view.componentFilter(id -> id instanceof ModuleComponentIdentifier))
+                        .getArtifacts()
+                        .getResolvedArtifacts()
+                        .map(ReknitGradlePlugin::namesByFile));
         task.getProjectDirectory().set(project.getLayout().getProjectDirectory());
         task.getResourcesDirectory()
                 .fileProvider(project.provider(() -> sources.getOutput().getResourcesDir()));
         task.dependsOn(sources.getProcessResourcesTaskName());
         task.getMain().set(SourceSet.isMain(sources));
+    }
+
+    private static Map<File, String> namesByFile(Set<ResolvedArtifactResult> artifacts) {
+        Map<File, String> names = new LinkedHashMap<>();
+        for (ResolvedArtifactResult each : artifacts) {
+            if (each.getId().getComponentIdentifier() instanceof ModuleComponentIdentifier id) {
+                names.put(each.getFile(), id.getGroup() + ":" + id.getModule());
+            }
+        }
+        return names;
     }
 
     private static void replaceClasses(

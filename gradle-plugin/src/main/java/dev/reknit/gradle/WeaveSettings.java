@@ -38,6 +38,13 @@ public interface WeaveSettings {
     Property<Boolean> getState();
 
     /**
+     * The dependencies to weave, each as {@code group:name}, so that a checkpointed call logs the changes of their
+     * objects instead of copying them. Their classes become part of the main classes. Default: none.
+     */
+    @Input
+    ListProperty<String> getLibraries();
+
+    /**
      * Whether coverage tools and debuggers see the method bodies that run in checkpointed calls. Line coverage is then
      * complete, but the branches and instructions of these methods count twice. Default: false.
      */

@@ -1,6 +1,7 @@
 package dev.reknit.gradle;
 
 import dev.reknit.weaver.project.ImageMetadata;
+import dev.reknit.weaver.project.NamedLibrary;
 import dev.reknit.weaver.project.ProjectInputs;
 import dev.reknit.weaver.project.ProjectWeaver;
 import dev.reknit.weaver.project.WeaveFailedException;
@@ -19,6 +20,7 @@ import org.gradle.api.file.ConfigurableFileCollection;
 import org.gradle.api.file.DirectoryProperty;
 import org.gradle.api.file.FileCollection;
 import org.gradle.api.file.RegularFileProperty;
+import org.gradle.api.provider.MapProperty;
 import org.gradle.api.provider.Property;
 import org.gradle.api.tasks.CacheableTask;
 import org.gradle.api.tasks.Classpath;
@@ -53,6 +55,10 @@ public abstract class WeaveTask extends DefaultTask {
     /** The outputs of other projects. Those on the class path are checked for unwoven policies. */
     @Internal
     public abstract ConfigurableFileCollection getOtherProjects();
+
+    /** The jars of the class path at run time, each with its {@code group:name}. */
+    @Internal
+    public abstract MapProperty<File, String> getDependencies();
 
     /** The project's folder, which may have a {@code reknit.rules}. */
     @Internal
@@ -127,6 +133,7 @@ public abstract class WeaveTask extends DefaultTask {
             classes.putAll(woven.rewritten());
             output.addGenerated(ImageMetadata.generate(classes, inputs));
         }
+        output.addGenerated(woven.libraries());
         output.write(destination, woven.rewritten());
         getLogger().lifecycle(woven.summary(classes.size(), classes.keySet()));
     }
@@ -150,7 +157,17 @@ public abstract class WeaveTask extends DefaultTask {
                 classPath,
                 paths(getOtherProjects()).stream().filter(classPath::contains).toList(),
                 getMain().get(),
-                options);
+                options,
+                getMain().get() ? settings.getLibraries().get().stream().distinct().map(this::library).toList() : List.of());
+    }
+
+    private NamedLibrary library(String name) {
+        return new NamedLibrary(
+                name,
+                getDependencies().get().entrySet().stream()
+                        .filter(each -> each.getValue().equals(name))
+                        .map(each -> each.getKey().toPath())
+                        .toList());
     }
 
     private void write(WeaveReport report) throws IOException {

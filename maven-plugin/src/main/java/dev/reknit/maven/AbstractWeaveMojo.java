@@ -116,6 +116,11 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     abstract File classesDirectory();
 
+    /** Returns the names of the dependencies to weave. */
+    List<String> libraries() {
+        return List.of();
+    }
+
     /** Returns whether the goal weaves main classes. Each rule is expected to match something only in main classes. */
     abstract boolean isForMainClasses();
 
@@ -167,7 +172,13 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
                 classPath(directories),
                 List.copyOf(otherModules(directories)),
                 isForMainClasses(),
-                options);
+                options,
+                LibraryCopies.resolve(executions.librariesOf(libraries()), project));
+        Plugin declared = project.getPlugin(plugin.getPluginLookupKey());
+        if (!libraries().isEmpty() && directories.inPlace() && declared != null && !DefaultExecutions.binds(declared, PrepareMojo.GOAL)) {
+            getLog().warn("Reknit: after an upgrade of a woven library, the compiler would see its former classes; add"
+                    + " the goal prepare before weave");
+        }
         DirectoryPass pass =
                 new DirectoryPass(directories, inputs, report, weaverVersion(), isEachSourceCompiledAlone());
         DirectoryPass.Result result;

@@ -1,6 +1,7 @@
 package dev.reknit.maven;
 
 import dev.reknit.maven.WeaveState.Original;
+import dev.reknit.weaver.LibraryStamp;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.project.FileTrees;
@@ -23,11 +24,15 @@ final class CompiledClasses {
     private final SortedMap<String, byte[]> onDisk;
     private final SortedMap<String, byte[]> unwoven;
 
+    /** Whether an earlier build has copied libraries to the folder. They are no part of the compiler's output. */
+    final boolean hasLibraries;
+
     /** Classes that another tool has changed after weaving. Overwriting them would lose that change. */
     private final Map<String, Original> postprocessed = new TreeMap<>();
 
     CompiledClasses(Path folder, Map<String, Original> originals) throws IOException {
         onDisk = FileTrees.classes(folder);
+        hasLibraries = onDisk.values().removeIf(LibraryStamp::isOn);
         unwoven = new TreeMap<>(onDisk);
         originals.forEach((name, original) -> {
             byte[] found = onDisk.get(name);

@@ -55,6 +55,9 @@ record DirectoryPass(
         AtomicFile.writeIfDifferent(file(".json"), woven.report().json());
         List<String> warnings = woven.check(inputs.options(), tool);
         Outcome outcome = new Outcome(compiled.unwoven().size(), packages(woven), woven.needed(), warnings);
+        if (compiled.hasLibraries || !woven.libraries().isEmpty() || !directories.inPlace()) {
+            LibraryCopies.update(directories.to(), woven.libraries());
+        }
         Set<String> written = directories.inPlace()
                 ? overwrite(compiled, woven, settings, outcome)
                 : mirror(before.copies(), woven, settings, outcome);

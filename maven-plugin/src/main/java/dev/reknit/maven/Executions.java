@@ -3,6 +3,7 @@ package dev.reknit.maven;
 import dev.reknit.weaver.project.WeaveOptions;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.maven.plugin.MojoFailureException;
 import org.apache.maven.project.MavenProject;
@@ -21,6 +22,8 @@ final class Executions {
     private @Nullable WeaveOptions latest;
 
     private boolean isForImage;
+
+    private List<String> libraries = List.of();
 
     private Executions(Path classes) {
         this.classes = classes;
@@ -61,6 +64,12 @@ final class Executions {
         }
         latest = given;
         return given;
+    }
+
+    /** Returns the libraries that the next execution names, or else those of its predecessor. */
+    List<String> librariesOf(List<String> given) {
+        libraries = given.isEmpty() ? libraries : given;
+        return libraries;
     }
 
     /** Returns whether the next execution or an earlier one asks for the metadata of a native image. */

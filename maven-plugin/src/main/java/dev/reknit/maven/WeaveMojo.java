@@ -31,6 +31,13 @@ public final class WeaveMojo extends AbstractWeaveMojo {
     @Parameter(property = "reknit.outputDirectory")
     private @Nullable File outputDirectory;
 
+    /**
+     * The dependencies to weave, each as {@code groupId:artifactId}, so that a checkpointed call logs the changes of
+     * their objects instead of copying them. Their classes are written to the output directory.
+     */
+    @Parameter(property = "reknit.libraries")
+    private List<String> libraries = List.of();
+
     /** For Maven. */
     public WeaveMojo() {}
 
@@ -42,6 +49,11 @@ public final class WeaveMojo extends AbstractWeaveMojo {
     @Override
     File classesDirectory() {
         return classesDirectory;
+    }
+
+    @Override
+    List<String> libraries() {
+        return libraries;
     }
 
     @Override

@@ -91,7 +91,7 @@ public record Application(
 
     /** Returns whether a class is woven so that it logs its changes or can be saved, and not only for call policies. */
     public static boolean isWovenAsState(ClassModel type) {
-        return type.field(Marks.COPIED).isPresent() || type.field(Marks.STATE).isPresent();
+        return (type.field(Marks.COPIED).isPresent() || type.field(Marks.STATE).isPresent()) && !type.isOfNamedLibrary();
     }
 
     /** Returns whether a class belongs to one of the libraries whose data types the runtime supports by name. */
@@ -100,6 +100,6 @@ public record Application(
     }
 
     private boolean isWoven(String type) {
-        return index.find(type).filter(ClassModel::isWoven).isPresent();
+        return index.find(type).filter(each -> each.isWoven() && !each.isOfNamedLibrary()).isPresent();
     }
 }

@@ -43,6 +43,17 @@ public final class ClassIndex {
     private final Carriers carriers = new Carriers(this);
     private final EphemeralTypes ephemerals;
 
+    /** Null unless this index serves the weaving of a library. */
+    private final @Nullable Library library;
+
+    /** The classes of a library that is woven. */
+    public interface Library {
+        boolean contains(String name);
+
+        /** Changes the fields of a model that has just been read, as the rules for libraries require. */
+        void adjust(ClassModel type);
+    }
+
     /** A source of class files. */
     @FunctionalInterface
     public interface ClassFiles {
@@ -104,8 +115,23 @@ public final class ClassIndex {
 
     /** Creates an index. */
     public ClassIndex(ClassFiles files) {
+        this(files, /* library= */ null);
+    }
+
+    private ClassIndex(ClassFiles files, @Nullable Library library) {
         this.files = files;
+        this.library = library;
         this.ephemerals = new EphemeralTypes(this, files);
+    }
+
+    /** Returns an index of the same classes, in which those of a library are the only ones that may be woven. */
+    public ClassIndex forWeaving(Library woven) {
+        return new ClassIndex(files, woven);
+    }
+
+    /** Returns whether this index serves the weaving of a library. */
+    public boolean weavesLibrary() {
+        return library != null;
     }
 
     /** Returns the declarations of what is not state. */
@@ -115,7 +141,14 @@ public final class ClassIndex {
 
     /** As {@link ClassModelReader#whole}, with those declarations applied to the fields. */
     public ClassModel whole(byte[] classFile) {
-        return ephemerals.applyTo(ClassModelReader.whole(classFile));
+        return declared(ClassModelReader.whole(classFile));
+    }
+
+    private ClassModel declared(ClassModel type) {
+        if (library != null && library.contains(type.name())) {
+            library.adjust(type);
+        }
+        return ephemerals.applyTo(type);
     }
 
     /** Returns an index of the classes that a class loader sees. A null loader stands for the bootstrap loader. */
@@ -172,7 +205,7 @@ public final class ClassIndex {
     private Optional<ClassModel> outline(String name) {
         try {
             byte[] bytes = files.read(name);
-            return bytes == null ? Optional.empty() : Optional.of(ephemerals.applyTo(ClassModelReader.outline(bytes)));
+            return bytes == null ? Optional.empty() : Optional.of(declared(ClassModelReader.outline(bytes)));
         } catch (RuntimeException | LinkageError unreadable) {
             return Optional.empty();
         }
@@ -182,7 +215,7 @@ public final class ClassIndex {
     public Origin origin(String name) {
         Origin found = origins.get(name);
         if (found == null) {
-            found = files.origin(name);
+            found = findOrigin(name);
             origins.put(name, found);
         }
         return found;
@@ -196,8 +229,17 @@ public final class ClassIndex {
                 && origin(callee).equals(origin(caller));
     }
 
+    private Origin findOrigin(String name) {
+        if (library != null) {
+            return library.contains(name) ? Origin.OWN : Origin.DEPENDENCY;
+        }
+        Origin found = files.origin(name);
+        ClassModel type = found.equals(Origin.DEPENDENCY) ? null : find(name).orElse(null);
+        return type != null && type.isOfNamedLibrary() ? Origin.DEPENDENCY : found;
+    }
+
     boolean selectsByPackage() {
-        return files.selectsByPackage();
+        return library == null && files.selectsByPackage();
     }
 
     /** Returns a class followed by its superclasses, up to the first that is missing or belongs to the platform. */

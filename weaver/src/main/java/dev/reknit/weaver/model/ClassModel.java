@@ -89,6 +89,11 @@ public record ClassModel(
         return annotation(Marks.WOVEN).isPresent();
     }
 
+    /** Whether it is a copy of a library's class. Other classes must treat it as the original, which may be loaded. */
+    public boolean isOfNamedLibrary() {
+        return attributes.contains(Marks.DEPENDENCY);
+    }
+
     /** Returns the internal names of the interfaces of this class, and of its superclass if it has one. */
     public List<String> supertypes() {
         List<String> names = new ArrayList<>(interfaces);

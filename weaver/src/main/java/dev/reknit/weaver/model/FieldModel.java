@@ -27,6 +27,11 @@ public record FieldModel(
         return new FieldModel(access, name, descriptor, signature, constant, annotations, type);
     }
 
+    /** Returns a copy that lacks some access flags. */
+    public FieldModel without(int flags) {
+        return new FieldModel(access & ~flags, name, descriptor, signature, constant, annotations, declarer);
+    }
+
     /** Returns the role that the field has in a woven class. */
     public FieldRole role() {
         return FieldRole.of(this, null);

@@ -38,6 +38,12 @@ public final class Marks {
      */
     public static final String LIBRARY = PREFIX + "library";
 
+    /**
+     * The attribute of each class of a named library, woven or not. For the runtime, a class that is no interface also
+     * has a constant of this name.
+     */
+    public static final String DEPENDENCY = PREFIX + "dependency";
+
     /** The constant that marks a class whose code reports the objects that it passes to unwoven code. */
     public static final String TOUCHES = PREFIX + "touches";
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -44,6 +45,19 @@ public final class FileTrees {
         return Files.isRegularFile(file)
                 && Files.size(file) == content.length
                 && Arrays.equals(Files.readAllBytes(file), content);
+    }
+
+    /** Deletes a file, and any parent folders that become empty, because those would become entries of the jar. */
+    public static void delete(Path root, Path file) throws IOException {
+        Files.delete(file);
+        Path parent = Objects.requireNonNull(file.getParent());
+        boolean empty;
+        try (Stream<Path> rest = Files.list(parent)) {
+            empty = rest.findAny().isEmpty();
+        }
+        if (empty && !parent.equals(root)) {
+            delete(root, parent);
+        }
     }
 
     /** Returns the binary name of the class in a file. */

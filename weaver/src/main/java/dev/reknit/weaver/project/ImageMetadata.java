@@ -50,6 +50,10 @@ public final class ImageMetadata {
 
     private ImageMetadata(Map<String, byte[]> woven, ProjectInputs inputs, ClassPath classPath)
             throws IOException, WeaveFailedException {
+        if (!inputs.libraries().isEmpty()) {
+            throw new WeaveFailedException(
+                    List.of("a native image does not support woven libraries; remove libraries or nativeImage"));
+        }
         index = classPath.index(woven, new ClassFilter(List.of(), List.of()), List.of());
         further = furtherClasses(classPath, index);
         classes = new ReflectedClasses(woven, inputs.classPath(), index, further);

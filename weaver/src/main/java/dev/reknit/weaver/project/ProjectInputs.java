@@ -11,6 +11,7 @@ import java.util.List;
  * @param classPath the directories and jars that the classes see
  * @param otherModules the elements of the class path that should be woven already
  * @param main whether these are the main classes, in which each rule and pattern is expected to match
+ * @param libraries the dependencies to weave into the output
  */
 public record ProjectInputs(
         Path folder,
@@ -18,4 +19,12 @@ public record ProjectInputs(
         List<Path> classPath,
         List<Path> otherModules,
         boolean main,
-        WeaveOptions options) {}
+        WeaveOptions options,
+        List<NamedLibrary> libraries) {
+
+    /** Creates the inputs of a build that weaves no library. */
+    public ProjectInputs(
+            Path folder, Path resources, List<Path> classPath, List<Path> otherModules, boolean main, WeaveOptions options) {
+        this(folder, resources, classPath, otherModules, main, options, List.of());
+    }
+}

@@ -41,6 +41,7 @@ public final class ProjectWeaver {
     private final ClassFilter filter;
     private final ConfigurationFile configuration;
     private final RuleSources rules;
+    private final TrackingDecisions decisions;
     private final Weaver weaver;
 
     /** The class files that this run has changed, by relative path. */
@@ -64,14 +65,16 @@ public final class ProjectWeaver {
         Weaver plain = Weaver.standard()
                 .with(configuration.settings())
                 .with(rules.book().in(index));
-        this.weaver = options.tracking()
-                ? plain.with(new TrackingDecisions(index, new ProjectClasses(classes.keySet(), filter)))
-                : plain;
+        this.decisions = new TrackingDecisions(index, new ProjectClasses(classes.keySet(), filter));
+        this.weaver = options.tracking() ? plain.with(decisions) : plain;
     }
 
     /** Weaves class files, given by their relative paths. A class that is already woven stays as it is. */
     public static WovenProject weave(SortedMap<String, byte[]> classes, ProjectInputs inputs) throws IOException {
-        List<Path> elements = new ArrayList<>(List.of(inputs.resources()));
+        // The resources may be in the output folder, which has the woven libraries of an earlier build.
+        List<Path> elements = new ArrayList<>();
+        inputs.libraries().forEach(each -> elements.addAll(each.jars()));
+        elements.add(inputs.resources());
         elements.addAll(inputs.classPath());
         try (ClassPath classPath = new ClassPath(elements)) {
             return new ProjectWeaver(classes, inputs, classPath).run(classPath);
@@ -86,6 +89,9 @@ public final class ProjectWeaver {
                 weaveClass(file, content);
             }
         });
+        ProjectLibraries libraries = new ProjectLibraries(classes, index, decisions);
+        Map<String, byte[]> libraryClasses = libraries.weave(inputs.libraries());
+        addToReport(libraries.problems);
         reportSettings();
         RuntimePart needed = RuntimePart.neededBy(wovenClasses.values());
         ModuleDeclaration module = declareRuntime(needed);
@@ -93,7 +99,7 @@ public final class ProjectWeaver {
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
         String olderRuntime = !wovenClasses.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
         return new WovenProject(
-                rewritten, wovenClasses.keySet(), needed, available, olderRuntime, module, report, failures);
+                rewritten, libraryClasses, wovenClasses.keySet(), needed, available, olderRuntime, module, report, failures);
     }
 
     /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */
@@ -158,9 +164,9 @@ public final class ProjectWeaver {
         List<Problem> problems = new ArrayList<>(configuration.problems());
         problems.addAll(configuration.settings().unmatched(index));
         problems.addAll(rules.problems());
-        if (inputs.options().state() && !inputs.options().tracking()) {
+        if ((inputs.options().state() || !inputs.libraries().isEmpty()) && !inputs.options().tracking()) {
             problems.add(Problem.at(
-                    "state",
+                    inputs.options().state() ? "state" : "libraries",
                     Problem.Severity.ERROR,
                     "needs tracking, which is switched off; remove one of the two settings"));
         }

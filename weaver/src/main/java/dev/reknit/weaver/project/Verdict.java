@@ -27,6 +27,7 @@ final class Verdict {
             WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
             WeaveCode.WORKFLOW_CALL_REJECTED,
             WeaveCode.STATE_LIBRARY_FIELD,
+            WeaveCode.LIBRARY_UNWOVEN,
             WeaveCode.STATE_EMPTY,
             WeaveCode.STATE_BEHIND_SUPERTYPE,
             WeaveCode.STATE_MAY_BE_SERVICE,

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The in-memory result of weaving a project. Call {@link #check} before writing the result.
  *
  * @param rewritten the class files that weaving changed, by path
+ * @param libraries the class files of the woven libraries, which belong into the same output, by path
  * @param guarded the paths of the woven classes, including those that were woven before
  * @param needed the part of the runtime that the woven classes call
  * @param available the parts of the runtime on the class path
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record WovenProject(
         Map<String, byte[]> rewritten,
+        Map<String, byte[]> libraries,
         Set<String> guarded,
         RuntimePart needed,
         List<RuntimePart> available,
@@ -64,7 +66,8 @@ public record WovenProject(
                 + ", " + classes(read) + " looked at"
                 + (guarded.size() == (woven.classes() == 0 ? names.size() : woven.classes())
                         ? ""
-                        : ", " + classes(guarded.size()) + " guarded in all");
+                        : ", " + classes(guarded.size()) + " guarded in all")
+                + (libraries.isEmpty() ? "" : ", " + classes(libraries.size()) + " of libraries in the output");
     }
 
     static String classes(long number) {

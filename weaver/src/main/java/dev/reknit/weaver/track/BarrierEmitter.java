@@ -20,6 +20,7 @@ final class BarrierEmitter {
     private final MethodVisitor code;
     private final int log;
     private final int firstFreeLocal;
+    private final boolean isOfLibrary;
     final UseBarriers uses;
 
     private int localsNeeded;
@@ -31,8 +32,10 @@ final class BarrierEmitter {
      * Creates an emitter.
      *
      * @param log the local variable that holds the undo log; negative if each barrier looks it up
+     * @param isOfLibrary whether the method belongs to a woven library, which has barriers of its own
      */
-    BarrierEmitter(MethodVisitor code, int log, int firstFreeLocal) {
+    BarrierEmitter(MethodVisitor code, int log, int firstFreeLocal, boolean isOfLibrary) {
+        this.isOfLibrary = isOfLibrary;
         this.code = code;
         this.log = log;
         this.firstFreeLocal = firstFreeLocal;
@@ -106,13 +109,17 @@ final class BarrierEmitter {
 
     /** Has the value that was read copied if it is untracked. */
     void afterLoggedRead() {
-        code.visitInsn(log >= 0 ? Opcodes.DUP_X1 : Opcodes.DUP);
-        call(Names.LOG, "reach", log >= 0 ? OBJECT + OBJECT : OBJECT);
+        boolean hasHolder = log >= 0 || isOfLibrary;
+        code.visitInsn(hasHolder ? Opcodes.DUP_X1 : Opcodes.DUP);
+        call(
+                isOfLibrary ? Names.LIBRARY_LOG : Names.LOG,
+                isOfLibrary ? "read" : "reach",
+                hasHolder ? OBJECT + OBJECT : OBJECT);
     }
 
-    /** Leaves a copy of the target for {@link #afterLoggedRead}, except in a constructor. */
+    /** Leaves a copy of the target for {@link #afterLoggedRead}, except in an application's constructor. */
     void beforeLoggedRead() {
-        if (log >= 0) {
+        if (log >= 0 || isOfLibrary) {
             code.visitInsn(Opcodes.DUP);
         }
     }
@@ -136,7 +143,9 @@ final class BarrierEmitter {
 
     /** Has the objects that the call creates from now on logged, because a transient field may keep them. */
     void usingTransients() {
-        call(Names.BIRTHS, "usingTransients", "");
+        if (!isOfLibrary) { // An unwoven library would not affect the application's objects either.
+            call(Names.BIRTHS, "usingTransients", "");
+        }
     }
 
     // ---- arrays
@@ -155,10 +164,23 @@ final class BarrierEmitter {
         call(Names.ARRAYS, "write", OBJECT + "I");
     }
 
+    /** In a library, turns the stack {@code array, index} into {@code array, array, index}. */
+    void beforeElementRead() {
+        if (isOfLibrary) {
+            code.visitInsn(Opcodes.SWAP);
+            code.visitInsn(Opcodes.DUP_X1);
+            code.visitInsn(Opcodes.SWAP);
+        }
+    }
+
     /** Has the element that was read copied if it is untracked. */
     void afterElementRead() {
-        code.visitInsn(Opcodes.DUP);
-        call(Names.LOG, "reachElement", OBJECT);
+        if (isOfLibrary) {
+            afterLoggedRead();
+        } else {
+            code.visitInsn(Opcodes.DUP);
+            call(Names.LOG, "reachElement", OBJECT);
+        }
     }
 
     /** Replaces a call of {@code System.arraycopy} by the runtime's logging version, and so consumes the arguments. */
@@ -218,14 +240,20 @@ final class BarrierEmitter {
         new TouchBarriers(code, log).created();
     }
 
-    /** Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. */
+    /**
+     * Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. The
+     * barriers of a library always take it.
+     */
     private void call(String owner, String name, String parameters) {
-        boolean hasLogLocal = log >= 0;
-        if (hasLogLocal) {
+        String target = isOfLibrary && owner.equals(Names.ARRAYS) ? Names.LIBRARY_LOG : owner;
+        boolean passesLog = log >= 0 || target.equals(Names.LIBRARY_LOG);
+        if (log >= 0) {
             code.visitVarInsn(Opcodes.ALOAD, log);
+        } else if (passesLog) {
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR, false);
         }
-        String descriptor = "(" + parameters + (hasLogLocal ? Names.LOG_DESCRIPTOR : "") + ")V";
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, name, descriptor, false);
+        String descriptor = "(" + parameters + (passesLog ? Names.LOG_DESCRIPTOR : "") + ")V";
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, target, name, descriptor, false);
         hasBarriers = true;
         writesArrays |= owner.equals(Names.ARRAYS);
     }

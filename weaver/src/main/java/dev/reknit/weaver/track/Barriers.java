@@ -93,7 +93,7 @@ final class Barriers extends Operands {
         this.touchRules = escapes.touches();
         this.openFields = openFields;
         this.body = body;
-        this.emit = new BarrierEmitter(next, body.log(), body.locals());
+        this.emit = new BarrierEmitter(next, body.log(), body.locals(), openFields.index().weavesLibrary());
         this.construction = new Construction(body.isConstructor());
     }
 
@@ -229,7 +229,9 @@ final class Barriers extends Operands {
     /** Returns whether a field is logged, but only the runtime can tell whether its value is tracked. */
     private boolean isLoggedAndMayHoldUntracked(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
-        return declaring != null && declaring.uncertain().contains(name);
+        // A library also reports its arrays, which tells a rollback that they are state.
+        boolean isArrayOfLibrary = descriptor.startsWith("[") && openFields.index().weavesLibrary();
+        return declaring != null && (declaring.uncertain().contains(name) || isArrayOfLibrary);
     }
 
     /** Saves an array that escapes through a field which code outside the nest may read. */
@@ -309,6 +311,7 @@ final class Barriers extends Operands {
                 writeElement(opcode, /* valueSlots= */ 2);
                 return;
             }
+            case Opcodes.AALOAD -> emit.beforeElementRead();
             case Opcodes.ARETURN -> {
                 saveReturnedArray();
                 if (reportsUsesInScope() && !Escapes.isValue(Type.getReturnType(body.descriptor()))) {

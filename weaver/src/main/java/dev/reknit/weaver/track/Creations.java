@@ -64,6 +64,8 @@ final class Creations extends MethodVisitor {
     /** Whether the last instruction was a {@code new}. */
     private boolean isAfterNew;
 
+    private boolean isOfLibrary;
+
     /**
      * Creates the visitor.
      *
@@ -74,6 +76,12 @@ final class Creations extends MethodVisitor {
         super(OpenedClassReader.ASM_API, next);
         this.java = Math.max(java, (version & 0xffff) - VERSION_OF_JAVA_0);
         this.construction = new Construction(isConstructor);
+    }
+
+    /** Has the collections marked as a library's. Those of method references cannot be marked, and stay plain. */
+    Creations ofLibrary(boolean is) {
+        isOfLibrary = is;
+        return this;
     }
 
     /**
@@ -148,6 +156,7 @@ final class Creations extends MethodVisitor {
         isAfterNew = false;
         if (opcode == Opcodes.INVOKESTATIC && FACTORIES.contains(owner + "." + name)) {
             super.visitMethodInsn(opcode, NEW_COLLECTIONS, name, descriptor, false);
+            markIfOfLibrary();
             return;
         }
         // A constructor call for a created object, as opposed to super(...) or this(...).
@@ -159,13 +168,28 @@ final class Creations extends MethodVisitor {
             String type = "L" + twin(owner) + ";";
             super.visitMethodInsn(Opcodes.INVOKESTATIC, NEW_COLLECTIONS, "fitting", "(" + type + ")" + type, false);
         }
+        if (owner.equals(NEW_COLLECTIONS) || (REPLACED.contains(owner) && (isOnStack || name.equals("clone")))) {
+            markIfOfLibrary();
+        }
+    }
+
+    private void markIfOfLibrary() {
+        if (isOfLibrary) {
+            super.visitInsn(Opcodes.DUP);
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LIBRARY_LOG, "created", "(Ljava/lang/Object;)V", false);
+        }
+    }
+
+    @Override
+    public void visitMaxs(int maxStack, int maxLocals) {
+        super.visitMaxs(isOfLibrary ? maxStack + 1 : maxStack, maxLocals);
     }
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         isAfterNew = false;
         Object[] replaced = arguments.clone();
-        for (int i = 0; i < replaced.length; i++) {
+        for (int i = 0; i < replaced.length && !isOfLibrary; i++) {
             if (replaced[i] instanceof Handle handle) {
                 replaced[i] = replaced(handle);
             }

@@ -249,7 +249,8 @@ final class DirtyChecks extends Operands {
         }
         if (initializesThis && nest.find(self) != null && !owner.equals(self)) {
             mv.visitVarInsn(Opcodes.ALOAD, 0);
-            mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.BIRTHS, "now", "()J", false);
+            String births = openFields.index().weavesLibrary() ? Names.LIBRARY_LOG : Names.BIRTHS;
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, births, "now", "()J", false);
             mv.visitFieldInsn(Opcodes.PUTFIELD, self, Names.STAMP, "J");
         }
     }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.FieldWriters;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.LibraryLog;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.OpenFieldLog;
 import dev.reknit.runtime.state.TouchLog;
@@ -29,6 +30,7 @@ final class Names {
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
     static final String BIRTHS = Type.getInternalName(Births.class);
+    static final String LIBRARY_LOG = Type.getInternalName(LibraryLog.class);
     static final String USE_LOG = Type.getInternalName(UseLog.class);
     static final String FIELD_WRITERS = Type.getInternalName(FieldWriters.class);
     static final String TRACKED = Type.getInternalName(Tracked.class);

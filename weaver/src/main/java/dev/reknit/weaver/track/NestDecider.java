@@ -214,7 +214,7 @@ final class NestDecider {
     private @Nullable Boolean decideSuperclass(
             String name, String subclass, boolean durable, Plans plans, Set<String> underway) {
         ClassModel type = index.find(name).orElse(null);
-        if (type == null) {
+        if (type == null || type.isOfNamedLibrary()) {
             return null;
         }
         if (type.isWoven()) {

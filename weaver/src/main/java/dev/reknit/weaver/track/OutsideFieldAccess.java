@@ -258,7 +258,7 @@ final class OutsideFieldAccess {
     private @Nullable TrackedClass describeWoven(ClassModel type) {
         // This constant lists the logged fields that other nests can access.
         Object constant = type.field(Marks.NEAR).map(FieldModel::constant).orElse(null);
-        if (!(constant instanceof String names)) {
+        if (!(constant instanceof String names) || type.isOfNamedLibrary()) {
             return null;
         }
         Set<String> logged = Set.of(names.split(","));

@@ -90,6 +90,11 @@ public final class Survey {
         });
     }
 
+    /** Tracks a type, its subtypes and the types in their state, although no class of this build may refer to it. */
+    public void addTracked(String name) {
+        index.find(name).ifPresent(type -> checkpointedTypes.add(StateTypes.of(type, index)));
+    }
+
     /** Adds a class of another module. Only its former names matter, by which recovery must be able to find it. */
     public void addOfModule(byte[] classFile) {
         saving.addIfRenamed(classFile);

@@ -168,7 +168,7 @@ public final class TrackingDecisions {
      */
     public void registerWoven(ClassModel type) {
         saving.registerWoven(type);
-        if (!Names.isTracked(type)) {
+        if (!Names.isTracked(type) || type.isOfNamedLibrary()) {
             letPass(type.name());
             return;
         }
@@ -204,6 +204,16 @@ public final class TrackingDecisions {
     }
 
     // ---- queries for the later passes and the report
+
+    /** Returns the internal names of the types that are known to occur in checkpointed state. */
+    public Set<String> stateTypes() {
+        return ownedTypes.names();
+    }
+
+    /** Returns the internal names of the types that are known to occur in durable state. */
+    public Set<String> durableTypes() {
+        return saving.durableTypes().names();
+    }
 
     /** Returns the name and descriptor of each step that has been seen. */
     public Set<String> steps() {

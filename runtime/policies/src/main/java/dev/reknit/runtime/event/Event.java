@@ -1,6 +1,7 @@
 package dev.reknit.runtime.event;
 
 import dev.reknit.BreakerState;
+import dev.reknit.runtime.internal.CopyRemedies;
 import dev.reknit.runtime.internal.LoggedFailure;
 import org.jspecify.annotations.Nullable;
 
@@ -320,7 +321,8 @@ public sealed interface Event
             to.put("elements", elements);
             fix(
                     to,
-                    "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with immutable keys, or else with keys and values that are all tracked; if the state is saved, move the old value to a new field. Weave the classes of another module or library with the plugin or the agent's option state. Mark the field @Ephemeral only if it holds a service, since its contents are then neither rolled back nor saved");
+                    CopyRemedies.of(site, part) + ". Mark the field @Ephemeral only if it holds a service, since its"
+                            + " contents are then neither rolled back nor saved");
         }
     }
 

@@ -51,11 +51,13 @@ public enum WeaveCode implements Condition {
     EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
     RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
-    REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
     METHOD_RETURNS_UNFINISHED_CALL("method returns a call or a response that is completed later"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
     STATE_LAZY_EVALUATED("saving evaluates a lazy value"),
-    STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class");
+    STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),
+    REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
+    LIBRARY_UNWOVEN("named library is not woven"),
+    LIBRARY_WOVEN_AS_STATE("transient fields of a jar's class are not state");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

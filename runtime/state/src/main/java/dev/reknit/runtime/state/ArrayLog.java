@@ -122,7 +122,7 @@ public final class ArrayLog {
             if (each != null && each.getClass().isArray()) {
                 all(each, log);
             } else {
-                UndoLog.reach(each, log);
+                UndoLog.reach(CopyRules.hasWovenLibraries ? references : null, each, log);
             }
         }
     }

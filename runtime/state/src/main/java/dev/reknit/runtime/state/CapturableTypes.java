@@ -109,6 +109,12 @@ public final class CapturableTypes {
         return Libraries.isLibrary(type);
     }
 
+    /** Returns whether a class, or one of its superclasses, belongs to a library that is woven to log its changes. */
+    @Internal
+    public static boolean isWovenLibrary(Class<?> type) {
+        return Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type);
+    }
+
     /** Returns the role of a field in an object of the given class, woven or not. */
     @Internal
     @SuppressWarnings("exports") // Only Reknit's modules call this.

@@ -7,6 +7,7 @@ import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.ImageTypes;
+import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.keys.KeyedTable;
@@ -27,9 +28,16 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class CopyRules {
+    /** Set before the first object of a woven library is used, so that other applications pay for none. */
+    static boolean hasWovenLibraries;
+
     private static final ClassValue<Boolean> COPIED = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
+            if (Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type)) {
+                hasWovenLibraries = true; // Deserialization runs no constructor.
+                return !isTracked(type) || hasUnloggedField(type);
+            }
             return !TrackedCollection.class.isAssignableFrom(type) && !isTracked(type) && !isShared(type);
         }
     };
@@ -57,6 +65,14 @@ public final class CopyRules {
     /** Returns whether a scope must copy an object before application code accesses it; false for null. */
     public static boolean isCopied(@Nullable Object object) {
         return object != null && !(object instanceof String) && COPIED.get(object.getClass());
+    }
+
+    /** Returns whether an object logs its changes because its library is woven. That includes its JDK collections. */
+    @Internal
+    public static boolean isOfWovenLibrary(@Nullable Object object) {
+        return hasWovenLibraries
+                && object instanceof Marked marked
+                && (marked.reknit$mark() == Keeper.OF_LIBRARY || Libraries.isWovenLibrary(object.getClass()));
     }
 
     /**
@@ -87,6 +103,19 @@ public final class CopyRules {
             }
         }
         return each != null && CapturableTypes.holdsNothing(each.getName());
+    }
+
+    /** A transient field may be state only in the objects of a subclass, and its own class then logs nothing. */
+    private static boolean hasUnloggedField(Class<?> type) {
+        for (Class<?> each = type; !TypeRules.isJdk(each); each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (FollowedFields.isStateOf(type, field)
+                        && !TrackedFields.of(each).logs(field, /* hasUnwovenSubclass= */ false)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean isShared(Class<?> type) {

@@ -114,6 +114,12 @@ abstract class CopyingScope extends Scope {
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
+            if (CopyRules.hasWovenLibraries && plan.arguments()) {
+                noteRoot(argument);
+            }
+        }
+        if (CopyRules.hasWovenLibraries) {
+            noteRoot(self);
         }
     }
 
@@ -179,6 +185,27 @@ abstract class CopyingScope extends Scope {
             copy(object);
         }
         return isPart;
+    }
+
+    /** Handles an object that code has read. Returns false if no object of its class needs that. */
+    boolean reach(@Nullable Object holder, Object object) {
+        boolean isCopied = CopyRules.isCopied(object);
+        boolean mayBeOfLibrary = CopyRules.hasWovenLibraries
+                && (isCopied || object instanceof TrackedCollection || CopyRules.isOfWovenLibrary(object));
+        if (mayBeOfLibrary) {
+            log.scopes().libraryParts().read(holder, object, isCopied);
+        }
+        if (isCopied) {
+            copyOnRead(object, holder);
+        }
+        return isCopied || mayBeOfLibrary;
+    }
+
+    /** Notes an object at which this call would begin a copy of the woven libraries in it. */
+    private void noteRoot(@Nullable Object root) {
+        if (root != null) {
+            log.scopes().libraryParts().read(/* holder= */ null, root, CopyRules.isCopied(root));
+        }
     }
 
     /** Copies an untracked object that code has read, unless this call needs no copy of it. */

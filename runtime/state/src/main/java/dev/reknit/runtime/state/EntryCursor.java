@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,11 @@ public final class EntryCursor {
 
     public @Nullable Object firstValue() {
         return log.references[position];
+    }
+
+    /** Returns a view of the entry's references. */
+    List<@Nullable Object> values() {
+        return Arrays.<@Nullable Object>asList(log.references).subList(position, end - 1);
     }
 
     private @Nullable Object lastValue() {

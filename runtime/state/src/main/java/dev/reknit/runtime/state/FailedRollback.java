@@ -43,6 +43,9 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         HeapReserve.beginRollback();
         try {
             List<RestoreFailure> failures = new ArrayList<>(0);
+            if (CopyRules.hasWovenLibraries) {
+                log.scopes().libraryParts().spareOthers(scope);
+            }
             log.threads.rollBack(scope, failures, handsOver);
             if (isPendingIn(scope)) {
                 cause = null;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -66,8 +65,7 @@ final class FieldsUndo extends Undo {
         for (int i = fields.length - 1; i >= 0; i--) {
             Field field = fields[i];
             if (!Modifier.isFinal(field.getModifiers())
-                    && TrackedFields.of(type).logs(field, /* hasUnwovenSubclass= */ false)
-                    && FollowedFields.isState(field)) {
+                    && TrackedFields.of(type).logs(field, /* hasUnwovenSubclass= */ false)) {
                 Object now = read(field, object);
                 if (field.getType().isPrimitive() ? bits(now) != log.takeNumber() : !isSame(now, log.takeReference())) {
                     return false;

@@ -91,6 +91,9 @@ public abstract class Keeper {
     /** The highest keeper id, and the mask that makes an id from the counter {@code LAST}. */
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
+    /** The mark of a collection that a woven library has created. No keeper gets the highest id. */
+    static final long OF_LIBRARY = KEEPERS << NUMBER_BITS;
+
     /** Counts the keepers that were ever created. Beyond {@link #KEEPERS}, ids are reused. */
     static final AtomicLong LAST = new AtomicLong();
 
@@ -155,12 +158,12 @@ public abstract class Keeper {
         salt = Long.reverse(wraparounds) >>> (Long.SIZE - NUMBER_BITS); // Fills the highest bits of a number first.
     }
 
-    /** Registers this keeper under the next id that is neither 0 nor in use, and returns the count that yields it. */
+    /** Registers this keeper under the next id that is neither reserved nor in use, and returns the count that yields it. */
     private long register() {
         while (true) {
             long count = LAST.incrementAndGet();
             long candidate = count & KEEPERS;
-            if (candidate != 0 && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
+            if (candidate != 0 && candidate != KEEPERS && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
                 return count;
             }
         }
@@ -780,7 +783,7 @@ public abstract class Keeper {
     }
 
     static @Nullable Keeper find(long id) {
-        Reference reference = BY_ID.get(id);
+        Reference reference = id == KEEPERS ? null : BY_ID.get(id);
         return reference == null ? null : reference.get();
     }
 }

@@ -14,6 +14,9 @@ public final class OpenScopes {
     private final List<LogScope> scopes = new ArrayList<>();
     private int depth;
 
+    /** Null until this thread has used a woven library in a scope. */
+    private @Nullable LibraryParts libraryParts;
+
     OpenScopes(UndoLog log) {
         this.log = log;
     }
@@ -33,6 +36,16 @@ public final class OpenScopes {
     /** Pops the innermost scope. */
     void closed() {
         depth--;
+        if (libraryParts != null && depth == 0) {
+            libraryParts.clear();
+        }
+    }
+
+    LibraryParts libraryParts() {
+        if (libraryParts == null) {
+            libraryParts = new LibraryParts(log);
+        }
+        return libraryParts;
     }
 
     int depth() {

@@ -111,6 +111,9 @@ public final class Rollback {
 
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */
     public void conflict(Object object, @Nullable ObjectPath place) {
+        if (CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object)) {
+            return;
+        }
         Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();
         conflicts.computeIfAbsent(object, any -> {
             Object receiver = log.scopes().innermost().receiver();

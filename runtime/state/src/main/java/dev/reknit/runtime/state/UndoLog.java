@@ -435,8 +435,10 @@ public final class UndoLog extends EntryStack {
 
     /** Like {@link #reach(Object, UndoLog)}, given the object that holds the value, if that is known. */
     public static void reach(@Nullable Object holder, @Nullable Object object, UndoLog log) {
-        if (object != null && object.getClass() != log.lastClassWithoutCopy) {
-            log.copyIfUntracked(holder, object);
+        if (object != null
+                && object.getClass() != log.lastClassWithoutCopy
+                && !log.scopes.innermost().reach(holder, object)) {
+            log.lastClassWithoutCopy = object.getClass();
         }
     }
 
@@ -464,14 +466,6 @@ public final class UndoLog extends EntryStack {
         if (log != null) {
             reachElement(element, log);
         }
-    }
-
-    private void copyIfUntracked(@Nullable Object holder, Object object) {
-        if (!CopyRules.isCopied(object)) {
-            lastClassWithoutCopy = object.getClass();
-            return;
-        }
-        scopes.innermost().copyOnRead(object, holder);
     }
 
     /**

@@ -79,6 +79,12 @@ public final class Serializers {
         if (codec != null) {
             return codec;
         }
+        if (CapturableTypes.isWovenLibrary(type)) {
+            return new RefusedSerializer(
+                    type,
+                    "which belongs to a woven library, whose objects can only be rolled back: remove that library from"
+                            + " the plugin's libraries, or from the agent's option library");
+        }
         if (type.isRecord()) {
             return RecordSerializer.of(type);
         }

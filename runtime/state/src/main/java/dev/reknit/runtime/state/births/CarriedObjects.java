@@ -18,7 +18,9 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the new objects that an exception carries to the caller, such as a list of validation errors. */
 public final class CarriedObjects {
@@ -59,28 +61,37 @@ public final class CarriedObjects {
         Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>(2));
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
         Deque<Object> pending = new ArrayDeque<>(roots);
-        Codec.References queueing = Codec.References.to(each -> {
+        Consumer<@Nullable Object> queueing = each -> {
             if (each != null && !PartLayout.of(each).codecs().isEmpty() && seen.add(each)) {
                 pending.add(each);
             }
-        });
+        };
         int others = 0;
         for (Object next = pending.poll(); next != null; next = pending.poll()) {
             if (next instanceof Marked marked ? !(isNew.test(marked) && found.add(next)) : ++others > MAX_OTHERS) {
                 continue;
             }
-            if (isUnwrapped(next)) {
-                WrappedObjects.of(next).forEach(each -> queueing.element(each, 0));
-            }
-            for (Codec<?, ?> each : PartLayout.of(next).codecs()) {
-                Saved<?, ?> contents =
-                        each == InternalsCodec.INSTANCE ? null : Saved.read(each, next, /* isPart= */ false);
+            forEachReferenced(next, queueing);
+        }
+        return found;
+    }
+
+    /** Enumerates the objects that an object refers to, or wraps. Returns false if some of them cannot be read. */
+    public static boolean forEachReferenced(Object object, Consumer<@Nullable Object> to) {
+        if (isUnwrapped(object)) {
+            WrappedObjects.of(object).forEach(to);
+        }
+        boolean isComplete = true;
+        for (Codec<?, ?> each : PartLayout.of(object).codecs()) {
+            if (each != InternalsCodec.INSTANCE) {
+                Saved<?, ?> contents = Saved.read(each, object, /* isPart= */ false);
+                isComplete &= contents != null;
                 if (contents != null) {
-                    contents.references(queueing);
+                    contents.references(Codec.References.to(to));
                 }
             }
         }
-        return found;
+        return isComplete;
     }
 
     /** In a native image, serialization fails on an element without metadata. The codecs show those elements anyway. */

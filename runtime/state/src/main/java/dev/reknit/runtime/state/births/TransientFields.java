@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.births;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.codecs.FollowedFields;
+import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
@@ -77,7 +78,7 @@ public final class TransientFields {
                 Collections.addAll(types, generic.getActualTypeArguments());
             } else if (types.get(i) instanceof Class<?> type && !TypeRules.isJdk(type) && seen.add(type)) {
                 types.add(type.isArray() ? type.getComponentType() : type.getGenericSuperclass());
-                if (type.isRecord() || ThreadWrites.hasUseBarriers(type)) {
+                if (type.isRecord() || (ThreadWrites.hasUseBarriers(type) && !Libraries.isNamed(type))) {
                     List.of(type.getDeclaredFields()).forEach(each -> examine(each, root, types));
                 }
             }

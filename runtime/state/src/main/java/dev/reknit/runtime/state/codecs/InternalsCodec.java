@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.codecs;
 
 import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the unwoven objects that the fields of a library object refer to. The store saves them together as one record,
- * so the library object counts as changed if any of them has changed, even if its own fields have not.
+ * so the library object counts as changed if any of them has changed, even if its own fields have not. The objects
+ * of a woven library count as unwoven, since no store knows them.
  */
 public final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
     public static final InternalsCodec INSTANCE = new InternalsCodec();
@@ -33,7 +35,7 @@ public final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
                 if (contents != null) {
                     contents.references(walk);
                     // A container, such as a view, needs no copy; only its elements do.
-                    if (layout.role() != PartLayout.Role.CONTAINER) {
+                    if (layout.role() != PartLayout.Role.CONTAINER || CopyRules.isOfWovenLibrary(next)) {
                         internals.add(contents);
                     }
                 }
@@ -62,7 +64,7 @@ public final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
                 ImageTypes.checkPart(object);
             }
             if (object != null
-                    && !(object instanceof Marked)
+                    && (!(object instanceof Marked) || CopyRules.isOfWovenLibrary(object))
                     && !PartLayout.of(object).codecs().isEmpty()
                     && seen.add(object)) {
                 pending.add(object);

@@ -13,6 +13,7 @@ import java.lang.reflect.Modifier;
 import java.security.CodeSource;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +22,25 @@ import org.jspecify.annotations.Nullable;
  * Distinguishes the classes of libraries from those of the application. In the application, {@code transient} excludes
  * a field from the state. A library uses it for contents that its serialized form writes by other means.
  *
- * <p>A class belongs to the application if it is woven as state, and otherwise to a library. The sections below answer
- * whether a class is a library's, which fields of a library's class are state, and when its objects need a copy.
- * Thread-safe.
+ * <p>A class belongs to the application if it is woven as state, and otherwise to a library. The classes of a
+ * <i>named</i> library, which the user has asked to weave, remain a library's. The sections below answer whether a
+ * class is a library's, which fields of a library's class are state, and when its objects need a copy. Thread-safe.
  */
 public final class Libraries {
     /** The constant that the weaver adds to a class whose objects can be saved. */
     private static final String SAVEABLE_MARKER = "reknit$state";
+
+    /** The constant that the weaver adds to each class of a named library, woven or not. */
+    public static final String NAMED_MARKER = "reknit$dependency";
+
+    private static final ClassValue<Boolean> IS_WOVEN_LIBRARY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !TypeRules.isJdk(type)
+                    && type.getSuperclass() != null
+                    && ((isNamed(type) && declares(type, TrackedFields.COPIED)) || get(type.getSuperclass()));
+        }
+    };
 
     private static final ClassValue<Boolean> IS_LIBRARY = new ClassValue<>() {
         @Override
@@ -85,9 +98,30 @@ public final class Libraries {
     }
 
     private static boolean isWoven(Class<?> type) {
-        return declaredFields(type)
-                .anyMatch(each -> each.getName().equals(TrackedFields.COPIED)
-                        || each.getName().equals(SAVEABLE_MARKER));
+        return (declares(type, TrackedFields.COPIED) || declares(type, SAVEABLE_MARKER)) && !isNamed(type);
+    }
+
+    /** Returns whether a class belongs to a named library. */
+    public static boolean isNamed(Class<?> type) {
+        return declares(type, NAMED_MARKER);
+    }
+
+    /** Returns whether a class, or one of its superclasses, belongs to a named library and logs its changes. */
+    public static boolean isWovenLibrary(Class<?> type) {
+        return IS_WOVEN_LIBRARY.get(type);
+    }
+
+    private static boolean declares(Class<?> type, String marker) {
+        try {
+            for (Field each : type.getDeclaredFields()) {
+                if (each.getName().equals(marker)) {
+                    return true;
+                }
+            }
+        } catch (LinkageError missing) {
+            // The type of a field belongs to an optional dependency that is missing.
+        }
+        return false;
     }
 
     /** Returns whether a class belongs to a library, or inherits fields from one, as a generated message does. */
@@ -116,8 +150,8 @@ public final class Libraries {
      * @param byPackage whether a package that the {@link PackageRule} selects is evidence
      */
     public static boolean isCompiledWith(Class<?> type, Class<?> checkpointed, boolean byPackage) {
-        if (declaredFields(checkpointed).anyMatch(each -> each.getName().equals(SAVEABLE_MARKER))) {
-            return false; // The checkpointed class can be saved.
+        if (declares(checkpointed, SAVEABLE_MARKER) || isNamed(type)) {
+            return false; // The checkpointed class can be saved, or the build has copied the type from a jar.
         }
         String location = location(checkpointed);
         return type.isAssignableFrom(checkpointed)
@@ -182,6 +216,16 @@ public final class Libraries {
                 && isLibrary(object.getClass());
     }
 
+    /** Returns whether a library holds a resource, or an object that cannot be copied, in a transient field. */
+    public static boolean isTransientResource(Object holder, Object value) {
+        return (isResource(value) || CapturableTypes.isRefused(value.getClass()))
+                && Stream.<Class<?>>iterate(holder.getClass(), Objects::nonNull, Class::getSuperclass)
+                        .flatMap(Libraries::declaredFields)
+                        .anyMatch(each -> DeclaredField.role(each) == FieldRole.TRANSIENT
+                                && each.trySetAccessible()
+                                && valueOf(each, holder) == value);
+    }
+
     /**
      * Returns whether an object is a library object that is a known part of the state. Barriers see every use of such
      * an object, so a call need not copy it in advance. This applies only to a call that also copies the parts among
@@ -197,9 +241,13 @@ public final class Libraries {
 
     /** Returns the enclosing instance of an inner object; null if it has none. */
     public static @Nullable Object outerOf(Object inner) {
+        Field outer = ENCLOSING_INSTANCE_FIELD.get(inner.getClass()).orElse(null);
+        return outer == null ? null : valueOf(outer, inner);
+    }
+
+    private static @Nullable Object valueOf(Field field, Object holder) {
         try {
-            Field outer = ENCLOSING_INSTANCE_FIELD.get(inner.getClass()).orElse(null);
-            return outer == null ? null : outer.get(inner);
+            return field.get(holder);
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }

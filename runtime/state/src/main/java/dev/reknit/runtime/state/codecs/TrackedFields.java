@@ -3,7 +3,6 @@ package dev.reknit.runtime.state.codecs;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -67,15 +66,19 @@ public record TrackedFields(boolean woven, Set<String> copied, Set<String> near)
         return woven && copied.isEmpty();
     }
 
+    /** Returns whether code without barriers may use a field, whether or not that is state. */
+    public boolean isOpen(Field field) {
+        return !woven || copied.contains(field.getName());
+    }
+
     /**
      * Returns whether changes of a field are logged.
      *
      * @param hasUnwovenSubclass whether the object is an instance of an unwoven subclass
      */
     public boolean logs(Field field, boolean hasUnwovenSubclass) {
-        return woven
-                && !copied.contains(field.getName())
+        return !isOpen(field)
                 && !(hasUnwovenSubclass && near.contains(field.getName()))
-                && !Modifier.isStatic(field.getModifiers());
+                && FollowedFields.isStateOf(field.getDeclaringClass(), field);
     }
 }

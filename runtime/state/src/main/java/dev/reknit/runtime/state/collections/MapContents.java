@@ -55,7 +55,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      */
     private boolean unstableIfReplayable;
 
-    /** Whether a key that cannot log its own changes has been inserted. */
+    /** Whether a key has been inserted that cannot log its own changes, or belongs to a woven library. */
     private boolean untrackedKeys;
     /** Whether such a value has been inserted. */
     private boolean untrackedValues;
@@ -151,6 +151,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (key != null && key.getClass() != lastPlainKeyClass) {
             boolean stable = hasStableHash(key);
             boolean untracked = CopyRules.isCopied(key);
+            if (CopyRules.isOfWovenLibrary(key)) {
+                untrackedKeys = true;
+                tracksReturned = true;
+            }
             if (stable && !untracked) {
                 lastPlainKeyClass = key.getClass();
             } else {
@@ -160,7 +164,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 unstable |= !stable && !isValueRecord;
                 untrackedKeys |= untracked && !isValueRecord;
                 tracksReturned = true;
-                if (unstable && !untracked && !hasHadKeys && !untrackedValues) {
+                if (unstable && !untracked && !hasHadKeys && (!untrackedValues || isOfLibrary())) {
                     mutableKeys = newMutableKeys();
                 } else if (untracked && mutableKeys != null) {
                     TableLog.note(mutableKeys, key);
@@ -187,16 +191,21 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     private void classifyValue(@Nullable Object value) {
         if (value != null && value.getClass() != lastPlainValueClass) {
-            if (CopyRules.isCopied(value)) {
+            if (CopyRules.isCopied(value) || CopyRules.isOfWovenLibrary(value)) {
                 untrackedValues = true;
                 tracksReturned = true;
-                if (mutableKeys != null) {
+                if (mutableKeys != null && !isOfLibrary()) {
                     TableLog.note(mutableKeys, value);
                 }
             } else {
                 lastPlainValueClass = value.getClass();
             }
         }
+    }
+
+    /** Returns whether a woven library has created the map. It then copies each untracked value when that is read. */
+    final boolean isOfLibrary() {
+        return CopyRules.isOfWovenLibrary(collection());
     }
 
     /** Returns whether the running call must copy the whole map before it reads from it. */

@@ -56,6 +56,9 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     private void saveUnstable(@Nullable Object key, UndoLog log) {
         if (mutableKeys != null) {
+            if (hasUntrackedValues() && isOfLibrary()) {
+                reachValue(get(key), log);
+            }
             TableLog.save(mutableKeys, key, log);
         } else {
             copyWholeMap(log);
@@ -67,8 +70,13 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         if (hasUnstableKeys()) {
             saveUnstable(key, log);
         } else if (hasUntrackedValues()) {
-            UndoLog.reach(get(key), log); // Copies it for a rollback, if it is untracked.
+            reachValue(get(key), log);
         }
+    }
+
+    /** Copies a value for a rollback, if it is untracked. */
+    private void reachValue(@Nullable V value, UndoLog log) {
+        UndoLog.reach(isOfLibrary() ? collection() : null, value, log);
     }
 
     private void save(@Nullable Object key, boolean removes, UndoLog log) {
@@ -83,7 +91,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         }
         if (hasUntrackedValues()) {
             // The mutator returns the old value to its caller.
-            UndoLog.reach(value, log);
+            reachValue(value, log);
         }
         MapUndo.logPresent(this, removes ? storedKey(key) : key, value, removes, log);
     }

@@ -177,13 +177,14 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Classifies an inserted value. Must be called before the value is returned to anyone. */
     final void noteValue(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
-        if (mutableKeys != null) {
+        boolean isCopiedOnRead = CopyRules.isOfWovenLibrary(collection); // A library's table is not copied for a value.
+        if (mutableKeys != null && !isCopiedOnRead) {
             TableLog.note(mutableKeys, value);
-        } else if (!hasHadContents && value != null) {
+        } else if (!hasHadContents && value != null && !isCopiedOnRead) {
             hasHadContents = CopyRules.isCopied(value) && !CopyRules.isRecordOfValues(value);
         }
         if (!tracksReturned && value != null && value.getClass() != lastPlainValueClass) {
-            if (CopyRules.isCopied(value)) {
+            if (CopyRules.isCopied(value) || CopyRules.isOfWovenLibrary(value)) {
                 tracksReturned = true;
             } else {
                 lastPlainValueClass = value.getClass();

@@ -130,14 +130,23 @@ public final class Capture implements Codec.References {
     /** Reports the largest copied collection if it is large, or else the whole copy if that is. */
     public void reportIfLarge(Site site, @Nullable Object receiver) {
         if (largest != null) {
-            LargeCopies.report(site, largest, receiver);
+            LargeCopies.report(site, largest, receiver, this::remedy);
         } else if (Math.max(added.size(), elements) >= LargeCopies.LARGE) {
             LargeCopies.report(
                     site,
                     LargeCopies.of(
                             saved, receiver, (int) Math.min(Integer.MAX_VALUE, Math.max(added.size(), elements))),
-                    receiver);
+                    receiver,
+                    this::remedy);
         }
+    }
+
+    private String remedy() {
+        Saved<?, ?> large = saved.get(saved.size() / 2);
+        for (Saved<?, ?> each : saved) {
+            large = largest != null && each.object() == largest.object() ? each : large;
+        }
+        return CopyCause.remedy(saved, large, layouts);
     }
 
     @SuppressWarnings("unchecked")

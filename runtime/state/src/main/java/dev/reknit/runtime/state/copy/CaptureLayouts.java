@@ -121,7 +121,7 @@ public final class CaptureLayouts {
                     .toList();
             hasUnwovenSubclass |= !logged.woven();
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> isTransientDataOfLibrary(field, type))
+                    .filter(field -> isTransientDataOfLibrary(field, type) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
             try {
                 if (!fields.isEmpty()) {

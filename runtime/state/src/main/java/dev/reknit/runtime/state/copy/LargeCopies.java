@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.copy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.CopyRemedies;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.Saved;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Warns, once per method and path, about a large untracked collection or object graph that calls have to copy. */
@@ -59,15 +61,16 @@ final class LargeCopies {
     }
 
     /** Publishes the warning, unless one was already published for this method and path. */
-    static void report(Site site, Copy copy, @Nullable Object receiver) {
+    static void report(Site site, Copy copy, @Nullable Object receiver, Supplier<String> remedy) {
         Environment environment = Environment.current();
         if (environment.wants(Event.StateCopied.class)
                 && REPORTED.size() < MAX_REPORTS
                 && REPORTED.add(site + " " + copy.place())) {
             ObjectPath path =
                     receiver == null || copy.object() == null ? null : PathSearch.find(receiver, copy.object());
-            environment.publish(
-                    new Event.StateCopied(site, String.valueOf(path == null ? copy.place() : path), copy.elements()));
+            String part = String.valueOf(path == null ? copy.place() : path);
+            CopyRemedies.set(site, part, remedy.get());
+            environment.publish(new Event.StateCopied(site, part, copy.elements()));
         }
     }
 }

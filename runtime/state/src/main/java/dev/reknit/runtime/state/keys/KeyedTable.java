@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.keys;
 
+import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ public abstract class KeyedTable {
             }
             try {
                 for (Field each : type.getDeclaredFields()) {
-                    if (DeclaredField.role(each).isLeftToApplication()) {
+                    if (DeclaredField.role(each).isLeftToApplication()
+                            && !TrackedFields.of(type).logs(each, /* hasUnwovenSubclass= */ false)) {
                         return true;
                     }
                 }

@@ -60,8 +60,7 @@ final class AliasSearch {
                             && (Modifier.isStatic(field.getModifiers())
                                     || (Tracked.class.isAssignableFrom(type)
                                             && (Modifier.isPrivate(field.getModifiers())
-                                                    || TrackedFields.of(each)
-                                                            .logs(field, /* hasUnwovenSubclass= */ false))));
+                                                    || !TrackedFields.of(each).isOpen(field))));
                     if (!isHidden && FollowedFields.mayLeadToPart(field) && field.trySetAccessible()) {
                         fields.add(field);
                     }

@@ -469,6 +469,9 @@ public final class DeepCopy {
         }
 
         private static String source(Class<?> type) {
+            if (declares(type, "reknit$dependency")) {
+                return "a library"; // The build has copied it from its jar.
+            }
             CodeSource source = type.getProtectionDomain().getCodeSource();
             return source == null ? "" : String.valueOf(source.getLocation());
         }

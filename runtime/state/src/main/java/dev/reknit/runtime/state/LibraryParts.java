@@ -1,0 +1,185 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.SynchronizedViews;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which changes of a woven library a rollback undoes: those of the objects that the call would have copied if
+ * the library were not woven. Each undo log has one instance, which serves one outermost call at a time.
+ *
+ * <p><b>Idea.</b> A woven library logs every write of the calling thread, also to its objects in static and ephemeral
+ * fields, and to those that other libraries use. So the call notes its <i>roots</i>, the objects at which a copy would
+ * have begun. A rollback spares each object of a library that no root leads to.
+ *
+ * <p><b>Cost.</b> Finding that out takes a {@link StateSearch}. To avoid it, the call also notes the references that
+ * the library reads. If they lead from the roots to all changed objects, as they do unless the call has used a handle
+ * or an object outside the state, nothing is searched. These notes are bounded, and never decide the result.
+ */
+final class LibraryParts {
+    /** The number of references that a call notes, with their holders. A longer call can afford a search. */
+    private static final int MAX_READS = 1 << 13;
+
+    private final UndoLog log;
+
+    /** Pairs of a holder and the value that was read from it. */
+    private @Nullable Object[] reads = new Object[64];
+
+    private int readsEnd;
+    private Set<Object> roots = newSet();
+
+    /** The arrays and untracked objects that a library was the first to log or copy. They do not show their origin. */
+    private Set<Object> unmarked = newSet();
+
+    /** The objects that the latest rollback has spared. */
+    private Set<Object> spared = Set.of();
+
+    // One-entry caches.
+    private @Nullable Object lastRoot;
+    private @Nullable Object lastArray;
+
+    LibraryParts(UndoLog log) {
+        this.log = log;
+    }
+
+    private static Set<Object> newSet() {
+        return Collections.newSetFromMap(new IdentityHashMap<>(4));
+    }
+
+    // ---- during the call
+
+    /** Notes an object that the application's code has read, or that a tracked collection returns. */
+    void read(@Nullable Object holder, Object value, boolean isCopied) {
+        if (holder != null && (holder.getClass().isArray() || CopyRules.isOfWovenLibrary(holder))) {
+            noteRead(holder, value, isCopied);
+        } else if (value != lastRoot && (isCopied || CopyRules.isOfWovenLibrary(value))) {
+            roots.add(value);
+            lastRoot = value;
+        }
+    }
+
+    /** Notes a value that a library has read, and copies it if it is untracked. An array logs its elements instead. */
+    void readByLibrary(Object holder, Object value) {
+        if (value instanceof Marked || value.getClass().isArray()) {
+            noteRead(holder, value, /* isCopied= */ false);
+        }
+        if (!value.getClass().isArray() && CopyRules.isCopied(value) && !Libraries.isTransientResource(holder, value)) {
+            noteRead(holder, value, /* isCopied= */ true);
+            log.scopes().innermost().copyOnRead(value, holder);
+        }
+    }
+
+    private void noteRead(Object holder, Object value, boolean isCopied) {
+        Object target = isCopied ? SynchronizedViews.unwrap(value) : value;
+        if (isCopied && target == value && !log.scopes().innermost().hasCopied(value)) {
+            unmarked.add(value);
+        }
+        if (readsEnd == 2 * MAX_READS || (readsEnd > 0 && reads[readsEnd - 1] == target)) {
+            return;
+        }
+        if (readsEnd == reads.length) {
+            reads = Arrays.copyOf(reads, 2 * readsEnd);
+        }
+        reads[readsEnd++] = holder;
+        reads[readsEnd++] = target;
+    }
+
+    /** Called before a library logs an array. If the application has logged it before, it is rolled back in any case. */
+    void writing(@Nullable Object array) {
+        if (array != lastArray && array != null && !log.arrays().isLogged(array)) {
+            unmarked.add(array);
+        }
+        lastArray = array;
+    }
+
+    /** Drops all references, after the outermost scope. */
+    void clear() {
+        Arrays.fill(reads, 0, readsEnd, null);
+        readsEnd = 0;
+        roots = emptied(roots);
+        unmarked = emptied(unmarked);
+        spared = Set.of();
+        lastRoot = null;
+        lastArray = null;
+    }
+
+    /** A set that has grown is replaced, since clearing it would cost each later call its former size. */
+    private static Set<Object> emptied(Set<Object> set) {
+        if (set.size() > 32) {
+            return newSet();
+        }
+        set.clear();
+        return set;
+    }
+
+    // ---- rollback
+
+    /** Has the rollback of the innermost scope spare the library's objects that are not state. */
+    void spareOthers(LogScope scope) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            spared = findOthers(scope);
+            if (!spared.isEmpty()) {
+                log.rollback().spared.addAll(spared);
+                log.invalidateStamps(); // They must not outlive the entries that are not undone.
+            }
+        } catch (RuntimeException | LinkageError | VirtualMachineError unreadable) {
+            spared = Set.of(); // The rollback must run, and then restores those objects too.
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    /** Returns whether the running rollback leaves an object alone, so that it can have no conflict. */
+    boolean isSpared(Object object) {
+        return spared.contains(object);
+    }
+
+    private Set<Object> findOthers(LogScope scope) {
+        Set<Object> read = readFromRoots();
+        Set<Object> doubtful = newSet();
+        Set<Object> others = newSet();
+        for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) {
+            Object changed = entry.target();
+            boolean isCopy = changed instanceof GraphSnapshot;
+            Object object = changed instanceof GraphSnapshot copy ? copy.root() : changed;
+            if (object == null || !(unmarked.contains(object) || CopyRules.isOfWovenLibrary(object))) {
+                continue;
+            }
+            if (!isCopy && log.births.isBornSince(log.scopeEpoch(), entry.birth())) {
+                others.add(object); // It keeps its contents, as a new object of an unwoven library does.
+            } else if (!read.contains(object)) {
+                doubtful.add(object);
+                if (changed instanceof GraphSnapshot copy) {
+                    copy.forEach(doubtful::add);
+                }
+            }
+        }
+        doubtful.removeAll(others);
+        for (int i = 0; i <= scope.depth; i++) {
+            read.add(log.scope(i).receiver());
+        }
+        if (!doubtful.isEmpty()) {
+            new StateSearch(log).removeReachable(read, doubtful);
+        }
+        others.addAll(doubtful);
+        return others;
+    }
+
+    /** Returns the roots, and the objects to which the noted references lead from them. */
+    private Set<Object> readFromRoots() {
+        Set<Object> found = newSet();
+        found.addAll(roots);
+        for (int i = 0; i < readsEnd; i += 2) {
+            if (found.contains(reads[i])) {
+                found.add(reads[i + 1]);
+            }
+        }
+        return found;
+    }
+}
