@@ -28,6 +28,38 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <!-- Only for the build order; the programs see only the -javaagent flag. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-agent</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+            <version>33.5.0-jre</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-collections4</artifactId>
+            <version>4.5.0</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.jgrapht</groupId>
+            <artifactId>jgrapht-core</artifactId>
+            <version>1.5.2</version>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>exchange.core2</groupId>
             <artifactId>exchange-core</artifactId>
@@ -55,6 +87,9 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <dependenciesToScan combine.self="override"/>
+                    <systemPropertyVariables>
+                        <reknit.costs.agent>${reknit.agent.jar}</reknit.costs.agent>
+                    </systemPropertyVariables>
                 </configuration>
             </plugin>
         </plugins>

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
@@ -106,6 +107,15 @@ final class ClassPath implements Closeable {
 
     private Optional<JarFile> jar(Path path) {
         return open.computeIfAbsent(path, each -> open(each, Runtime.version()));
+    }
+
+    /** Returns the paths of the entries in the jars, except in some. */
+    Stream<String> filesOfJars(Set<Path> except) {
+        return elements.stream()
+                .filter(each -> !except.contains(each))
+                .flatMap(each -> jar(each).stream())
+                .flatMap(JarFile::stream)
+                .map(JarEntry::getName);
     }
 
     /** The class file of an internal name. */

@@ -30,6 +30,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ final class ProjectLibraries {
     private static final String VERSIONS = "META-INF/versions/";
 
     private final Map<String, byte[]> own;
+    private final ClassPath classPath;
     private final ClassIndex index;
     private final TrackingDecisions decisions;
 
@@ -55,11 +57,15 @@ final class ProjectLibraries {
     /** The classes that stay unwoven here: the module's, and those that a jar has only for newer Java versions. */
     private final List<byte[]> others;
 
+    /** The jars of all named libraries. */
+    private final Set<Path> named = new HashSet<>();
+
     final List<Problem> problems = new ArrayList<>();
 
     /** Prepares the weaving, given the module's class files by path, and the decisions of their survey. */
-    ProjectLibraries(Map<String, byte[]> own, ClassIndex index, TrackingDecisions decisions) {
+    ProjectLibraries(Map<String, byte[]> own, ClassPath classPath, ClassIndex index, TrackingDecisions decisions) {
         this.own = own;
+        this.classPath = classPath;
         this.index = index;
         this.decisions = decisions;
         this.others = new ArrayList<>(own.values());
@@ -67,6 +73,7 @@ final class ProjectLibraries {
 
     /** Returns the class files to add to the module's output, by path. */
     SortedMap<String, byte[]> weave(List<NamedLibrary> libraries) throws IOException {
+        libraries.forEach(each -> named.addAll(each.jars()));
         for (NamedLibrary each : libraries) {
             add(each);
         }
@@ -129,14 +136,17 @@ final class ProjectLibraries {
             return "its packages would be split between its own module and this one" + useAgent;
         }
         Set<String> versioned = new HashSet<>();
+        boolean isSigned = false;
+        boolean isProvider;
         try (JarFile jar = new JarFile(file.toFile(), /* verify= */ false)) {
             if (isSealed(jar.getManifest())) {
                 return "its packages are sealed" + useAgent;
             }
+            isProvider = jar.getEntry("META-INF/services/java.security.Provider") != null;
             for (JarEntry entry : Collections.list(jar.entries())) {
                 String path = entry.getName();
                 if (path.matches("(?i)META-INF/[^/]*\\.SF")) {
-                    return "its jar is signed" + useAgent;
+                    isSigned = true;
                 } else if (path.endsWith(".class") && !path.endsWith(ModuleDeclaration.FILE)) {
                     try (InputStream in = jar.getInputStream(entry)) {
                         if (path.startsWith(VERSIONS)) {
@@ -149,6 +159,11 @@ final class ProjectLibraries {
                 }
             }
         }
+        // The copies are unsigned. The JVM rejects a package that has both signed and unsigned classes.
+        if (isSigned && (isProvider || !versioned.isEmpty() || sharesPackages(into.keySet()))) {
+            return "its jar is signed, and it is a security provider or shares its packages with other signed classes"
+                    + useAgent;
+        }
         for (Map.Entry<String, byte[]> each : into.entrySet()) {
             String path = each.getKey() + ".class";
             if (versioned.contains(path)) {
@@ -160,6 +175,15 @@ final class ProjectLibraries {
             }
         }
         return null;
+    }
+
+    private boolean sharesPackages(Set<String> names) {
+        Set<String> packages = names.stream().map(ProjectLibraries::packageOf).collect(Collectors.toSet());
+        return classPath.filesOfJars(named).anyMatch(each -> each.endsWith(".class") && !each.endsWith(ModuleDeclaration.FILE) && packages.contains(packageOf(each)));
+    }
+
+    private static String packageOf(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
     }
 
     private static boolean isSealed(@Nullable Manifest manifest) {

@@ -89,7 +89,7 @@ public final class ProjectWeaver {
                 weaveClass(file, content);
             }
         });
-        ProjectLibraries libraries = new ProjectLibraries(classes, index, decisions);
+        ProjectLibraries libraries = new ProjectLibraries(classes, classPath, index, decisions);
         Map<String, byte[]> libraryClasses = libraries.weave(inputs.libraries());
         addToReport(libraries.problems);
         reportSettings();

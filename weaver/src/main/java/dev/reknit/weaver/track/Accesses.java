@@ -47,7 +47,7 @@ final class Accesses {
     void add(String name, RawClassFile pool, byte[] classFile) {
         pendingReferences.computeIfAbsent(name, none -> new ArrayList<>()).addAll(nonPlatformFields(pool));
         if (FieldChoice.mayWriteIndirectly(classFile)) {
-            indirectlyWrittenNames.addAll(pool.strings());
+            pool.strings().forEach(each -> indirectlyWrittenNames.add(reachOf(name) + each));
         }
         for (MemberReference each : pool.methods()) {
             if (each.name().equals(Names.TOUCH) && !each.owner().equals(name)) {
@@ -62,7 +62,7 @@ final class Accesses {
     /** Resolves the field references. Call this after all classes were added. */
     void finish() {
         pendingReferences.forEach((name, references) -> {
-            indirectlyWrittenNames.addAll(unresolvedNames(references));
+            unresolvedNames(references).forEach(each -> indirectlyWrittenNames.add(reachOf(name) + each));
             Map<MemberReference, MemberReference> foreignFields = foreignFields(name, references);
             byte[] classFile = foreignFields.isEmpty() ? null : index.tryRead(name);
             if (classFile != null) {
@@ -148,8 +148,13 @@ final class Accesses {
      * Returns whether a field of this name may be written by reflection or a handle, or a reference to it is
      * unresolved.
      */
-    boolean mayBeWrittenIndirectly(String field) {
-        return indirectlyWrittenNames.contains(field);
+    boolean mayBeWrittenIndirectly(String owner, String field) {
+        return indirectlyWrittenNames.contains(field) || indirectlyWrittenNames.contains(reachOf(owner) + field);
+    }
+
+    /** In libraries, a name counts only in its package. Among thousands of classes, some other has each common name. */
+    private String reachOf(String type) {
+        return index.weavesLibrary() ? type.substring(0, type.lastIndexOf('/') + 1) : "";
     }
 
     /** Returns the classes, other than the declaring one, that write a field or read a mutable value from it. */

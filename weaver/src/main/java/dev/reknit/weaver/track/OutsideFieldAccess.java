@@ -99,7 +99,7 @@ final class OutsideFieldAccess {
      */
     boolean canWeaveAllAccessors(
             ClassModel type, FieldModel field, NestMembers nestMembers, TrackingDecisions.Plans plans) {
-        if (!scope.isClosed() || !accesses.isFinished() || accesses.mayBeWrittenIndirectly(field.name())) {
+        if (!scope.isClosed() || !accesses.isFinished() || accesses.mayBeWrittenIndirectly(type.name(), field.name())) {
             return false;
         }
         for (String each : outsideAccessors(type.name(), field, nestMembers)) {

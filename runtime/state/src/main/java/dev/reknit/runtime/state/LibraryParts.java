@@ -68,10 +68,17 @@ final class LibraryParts {
         if (value instanceof Marked || value.getClass().isArray()) {
             noteRead(holder, value, /* isCopied= */ false);
         }
-        if (!value.getClass().isArray() && CopyRules.isCopied(value) && !Libraries.isTransientResource(holder, value)) {
+        if (!value.getClass().isArray() && CopyRules.isCopied(value) && !isLeftOut(holder, value)) {
             noteRead(holder, value, /* isCopied= */ true);
             log.scopes().innermost().copyOnRead(value, holder);
         }
+    }
+
+    /** A copy of the unwoven library would skip a transient resource, and would not see the stream of a new parser. */
+    private boolean isLeftOut(Object holder, Object value) {
+        boolean isRefused = CapturableTypes.isRefused(value.getClass());
+        return (isRefused && holder instanceof Marked marked && log.births.isBornSince(log.scopeEpoch(), marked.reknit$birth()))
+                || ((isRefused || Libraries.isResource(value)) && Libraries.holdsInTransientField(holder, value));
     }
 
     private void noteRead(Object holder, Object value, boolean isCopied) {
@@ -146,17 +153,17 @@ final class LibraryParts {
         Set<Object> others = newSet();
         for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) {
             Object changed = entry.target();
-            boolean isCopy = changed instanceof GraphSnapshot;
-            Object object = changed instanceof GraphSnapshot copy ? copy.root() : changed;
-            if (object == null || !(unmarked.contains(object) || CopyRules.isOfWovenLibrary(object))) {
-                continue;
-            }
-            if (!isCopy && log.births.isBornSince(log.scopeEpoch(), entry.birth())) {
-                others.add(object); // It keeps its contents, as a new object of an unwoven library does.
-            } else if (!read.contains(object)) {
-                doubtful.add(object);
-                if (changed instanceof GraphSnapshot copy) {
-                    copy.forEach(doubtful::add);
+            if (changed instanceof GraphSnapshot copy) {
+                Object root = copy.unsaved().isEmpty() || copy.root() != null ? copy.root() : copy.unsaved().get(0).object();
+                if (root != null && isOfLibrary(root) && !read.contains(root)) {
+                    copy.contents().stream().filter(each -> !each.isUnchanged()).forEach(each -> doubtful.add(each.object()));
+                    copy.unsaved().forEach(each -> doubtful.add(each.object()));
+                }
+            } else if (changed != null && isOfLibrary(changed)) {
+                if (log.births.isBornSince(log.scopeEpoch(), entry.birth())) {
+                    others.add(changed); // It keeps its contents, as a new object of an unwoven library does.
+                } else if (!read.contains(changed)) {
+                    doubtful.add(changed);
                 }
             }
         }
@@ -165,10 +172,14 @@ final class LibraryParts {
             read.add(log.scope(i).receiver());
         }
         if (!doubtful.isEmpty()) {
-            new StateSearch(log).removeReachable(read, doubtful);
+            new StateSearch(log, doubtful).removeReachable(read);
         }
         others.addAll(doubtful);
         return others;
+    }
+
+    private boolean isOfLibrary(Object object) {
+        return unmarked.contains(object) || CopyRules.isOfWovenLibrary(object);
     }
 
     /** Returns the roots, and the objects to which the noted references lead from them. */

@@ -145,7 +145,9 @@ public final class Rollback {
             damaged.put(whole, new Damaged(found, snapshot.independentFailures()));
         }
         for (Unsaved each : snapshot.unsaved()) {
-            failures.add(RestoreFailure.of(each));
+            if (!spared.contains(each.object())) {
+                failures.add(RestoreFailure.of(each));
+            }
         }
     }
 

@@ -30,7 +30,11 @@ final class StateSearch {
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Deque<Object> pending = new ArrayDeque<>();
 
-    StateSearch(UndoLog log) {
+    /** The objects that have not been found so far. */
+    private final Set<Object> sought;
+
+    StateSearch(UndoLog log, Set<Object> sought) {
+        this.sought = sought;
         for (EntryCursor entry = new EntryCursor(log, 0); entry.next(); ) {
             Object changed = entry.target();
             if (changed instanceof GraphSnapshot snapshot) {
@@ -46,14 +50,13 @@ final class StateSearch {
     }
 
     /**
-     * Removes from {@code sought} the objects that the roots lead to. Ends as soon as it has found all of them.
+     * Removes the sought objects that the roots lead to. Ends as soon as it has found all of them.
      *
      * @throws IllegalStateException if an object cannot be read
      */
-    void removeReachable(Set<Object> roots, Set<Object> sought) {
+    void removeReachable(Set<Object> roots) {
         roots.forEach(this::add);
         for (Object next = pending.poll(); next != null && !sought.isEmpty(); next = pending.poll()) {
-            sought.remove(next);
             oldValues.getOrDefault(next, List.of()).forEach(this::add);
             if (isOfEntry(next)) {
                 addFields(next);
@@ -64,9 +67,11 @@ final class StateSearch {
     }
 
     private void add(@Nullable Object object) {
-        if (object != null
-                && !(object instanceof String)
-                && (object instanceof Marked || !PartLayout.of(object).codecs().isEmpty() || isOfEntry(object))
+        if (object == null || object instanceof String) {
+            return;
+        }
+        sought.remove(object);
+        if ((object instanceof Marked || !PartLayout.of(object).codecs().isEmpty() || isOfEntry(object))
                 && seen.add(object)) {
             pending.add(object);
         }

@@ -216,10 +216,9 @@ public final class Libraries {
                 && isLibrary(object.getClass());
     }
 
-    /** Returns whether a library holds a resource, or an object that cannot be copied, in a transient field. */
-    public static boolean isTransientResource(Object holder, Object value) {
-        return (isResource(value) || CapturableTypes.isRefused(value.getClass()))
-                && Stream.<Class<?>>iterate(holder.getClass(), Objects::nonNull, Class::getSuperclass)
+    /** Returns whether a transient field of an object refers to a value. */
+    public static boolean holdsInTransientField(Object holder, Object value) {
+        return Stream.<Class<?>>iterate(holder.getClass(), Objects::nonNull, Class::getSuperclass)
                         .flatMap(Libraries::declaredFields)
                         .anyMatch(each -> DeclaredField.role(each) == FieldRole.TRANSIENT
                                 && each.trySetAccessible()
