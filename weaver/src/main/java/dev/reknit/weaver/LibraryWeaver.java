@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.state.UnwovenHolder;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
@@ -111,21 +112,26 @@ public final class LibraryWeaver {
 
         @Override
         public void adjust(ClassModel type) {
-            boolean isHidden = (type.access() & Opcodes.ACC_PUBLIC) == 0 && !extended.contains(type.name());
-            type.fields().replaceAll(each -> each.isStatic()
-                    ? each
-                    : each.without((isHidden ? Opcodes.ACC_PUBLIC : 0) | (holdsData(each, type) ? Opcodes.ACC_TRANSIENT : 0)));
+            type.fields().replaceAll(each -> each.isStatic() ? each : each.withAccess(accessOf(each, type)));
+        }
+
+        private int accessOf(FieldModel field, ClassModel type) {
+            boolean isExtended = extended.contains(type.name());
+            boolean isHidden = (type.access() & Opcodes.ACC_PUBLIC) == 0 && !isExtended;
+            int access = isHidden ? field.access() & ~Opcodes.ACC_PUBLIC : field.access();
+            if (field.role() != FieldRole.TRANSIENT || isResource(type)) {
+                return access;
+            }
+            if (UnwovenHolder.role(field, type, original).isRolledBack()) {
+                return access & ~Opcodes.ACC_TRANSIENT;
+            }
+            // The field may be state in a subclass. As a public one, it is copied, for which the object's class decides.
+            return isExtended ? (access & Opcodes.ACC_FINAL) | Opcodes.ACC_PUBLIC : access;
         }
 
         /** The transient fields of a session or client lead to resources that other threads share. */
-        private boolean holdsData(FieldModel field, ClassModel type) {
-            if (field.role().isRolledBack()) {
-                return false;
-            }
-            boolean isResource = is(type, "java/lang/AutoCloseable")
-                    && !is(type, "java/util/Collection")
-                    && !is(type, "java/util/Map");
-            return !isResource && UnwovenHolder.role(field, type, original).isRolledBack();
+        private boolean isResource(ClassModel type) {
+            return is(type, "java/lang/AutoCloseable") && !is(type, "java/util/Collection") && !is(type, "java/util/Map");
         }
 
         private boolean is(ClassModel type, String supertype) {

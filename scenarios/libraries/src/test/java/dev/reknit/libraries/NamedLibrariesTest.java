@@ -164,7 +164,7 @@ class NamedLibrariesTest {
                         for (Throwable each = refused; each != null; each = each.getCause()) System.out.print(each.getMessage());
                     }
                     System.out.flush();
-                    Runtime.getRuntime().halt(0);
+                    if (!Boolean.getBoolean("exits")) Runtime.getRuntime().halt(0);
                 }
             }
             class Undoable {
@@ -246,7 +246,7 @@ class NamedLibrariesTest {
         LibraryProject project = project(DURABLE.replace("TYPE", "Bag").replace("CREATE", "new Bag()").replace("CLASS", "Bag"));
 
         assertThat(project.run(Way.COPIED)).containsExactly("[a, b]/2/2");
-        assertThat(project.run(way)).containsExactly("[a, b, a, b]/4/4");
+        assertThat(project.run(way, "-Dexits=true")).containsExactly("[a, b, a, b]/4/4");
 
         assertThat(way == Way.BUILD ? project.problems.toString() : project.log())
                 .contains("is not woven: durable state may hold its org.parts.Bag");
@@ -271,7 +271,7 @@ class NamedLibrariesTest {
                     private transient Bag bag = new Bag();
                     private transient Map<String, String> map = Bag.newMap();
                     public void add(String item) { if (item.equals("a")) bag.add(item); else map.put(item + map.size(), ""); }
-                    public String toString() { return bag + " " + map.keySet(); }
+                    public String toString() { return bag + " " + new TreeSet<>(map.keySet()); }
                     private void writeObject(ObjectOutputStream out) throws IOException {
                         out.writeInt(bag.toString().split("a", -1).length - 1);
                         out.writeInt(map.size());

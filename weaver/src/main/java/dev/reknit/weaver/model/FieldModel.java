@@ -27,9 +27,9 @@ public record FieldModel(
         return new FieldModel(access, name, descriptor, signature, constant, annotations, type);
     }
 
-    /** Returns a copy that lacks some access flags. */
-    public FieldModel without(int flags) {
-        return new FieldModel(access & ~flags, name, descriptor, signature, constant, annotations, declarer);
+    /** Returns a copy with other access flags. */
+    public FieldModel withAccess(int flags) {
+        return new FieldModel(flags, name, descriptor, signature, constant, annotations, declarer);
     }
 
     /** Returns the role that the field has in a woven class. */

@@ -88,6 +88,12 @@ final class BarrierEmitter {
         call(Names.OPEN_FIELDS, "writing", OBJECT);
     }
 
+    /** Has the target copied before a library writes a copied field. The call may have used a handle to get there. */
+    void beforeCopiedWrite(int valueSlots) {
+        copyTargetToTop(code, valueSlots);
+        call(Names.LIBRARY_LOG, "assigning", OBJECT);
+    }
+
     /** Has the target copied before a write to a state field that a class outside the nest declares. */
     void beforeWriteOutsideNest(int valueSlots) {
         copyTargetToTop(code, valueSlots);

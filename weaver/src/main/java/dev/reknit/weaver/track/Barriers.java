@@ -217,7 +217,7 @@ final class Barriers extends Operands {
             emit.beforeUnloggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterUnloggedRead();
-        } else if (isLoggedAndMayHoldUntracked(owner, name, descriptor) && !isNew(operand(0))) {
+        } else if ((isLoggedAndMayHoldUntracked(owner, name, descriptor) || isReferenceOfLibrary(owner, name, descriptor)) && !isNew(operand(0))) {
             emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterLoggedRead();
@@ -229,9 +229,15 @@ final class Barriers extends Operands {
     /** Returns whether a field is logged, but only the runtime can tell whether its value is tracked. */
     private boolean isLoggedAndMayHoldUntracked(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
-        // A library also reports its arrays, which tells a rollback that they are state.
-        boolean isArrayOfLibrary = descriptor.startsWith("[") && openFields.index().weavesLibrary();
-        return declaring != null && (declaring.uncertain().contains(name) || isArrayOfLibrary);
+        return declaring != null && declaring.uncertain().contains(name);
+    }
+
+    /** A library reports each reference in its state, also to an array, which tells a rollback what is state. */
+    private boolean isReferenceOfLibrary(String owner, String name, String descriptor) {
+        return openFields.index().weavesLibrary()
+                && descriptor.length() > 1
+                && !FieldChoice.forTypeQueries(openFields.index()).needsNoCopy(descriptor)
+                && (nest.declaring(owner, name, descriptor) != null || openFields.isCopied(owner, name, descriptor));
     }
 
     /** Saves an array that escapes through a field which code outside the nest may read. */
@@ -251,6 +257,10 @@ final class Barriers extends Operands {
         } else if (openFields.mayChangeUnlogged(Opcodes.PUTFIELD, owner, name, descriptor)) {
             if (isReportable(operand(valueSlots))) {
                 emit.beforeUnloggedWrite(valueSlots);
+            }
+        } else if (openFields.index().weavesLibrary()) {
+            if (openFields.isCopied(owner, name, descriptor) && isReportable(operand(valueSlots))) {
+                emit.beforeCopiedWrite(valueSlots);
             }
         } else if (touchRules.isEnabled()
                 && openFields.isStateOutsideNest(owner, name, descriptor)

@@ -36,7 +36,7 @@ public final class CopyRules {
         protected Boolean computeValue(Class<?> type) {
             if (Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type)) {
                 hasWovenLibraries = true; // Deserialization runs no constructor.
-                return !isTracked(type) || hasUnloggedField(type);
+                return hasUnloggedField(type);
             }
             return !TrackedCollection.class.isAssignableFrom(type) && !isTracked(type) && !isShared(type);
         }
@@ -105,9 +105,12 @@ public final class CopyRules {
         return each != null && CapturableTypes.holdsNothing(each.getName());
     }
 
-    /** A transient field may be state only in the objects of a subclass, and its own class then logs nothing. */
+    /** Like {@link #isTracked}, negated, for a library. Its transient fields may be state in only some subclasses. */
     private static boolean hasUnloggedField(Class<?> type) {
         for (Class<?> each = type; !TypeRules.isJdk(each); each = each.getSuperclass()) {
+            if (!TrackedFields.of(each).woven()) {
+                return true;
+            }
             for (Field field : each.getDeclaredFields()) {
                 if (FollowedFields.isStateOf(type, field)
                         && !TrackedFields.of(each).logs(field, /* hasUnwovenSubclass= */ false)) {

@@ -35,6 +35,13 @@ public final class LibraryLog {
         }
     }
 
+    /** Called before a write to a field that is not logged. Copies its object, unless the call has created that. */
+    public static void assigning(@Nullable Object target, @Nullable UndoLog log) {
+        if (log != null && target instanceof Marked marked && Births.logs(marked, log)) {
+            log.scopes().libraryParts().readByLibrary(target, target);
+        }
+    }
+
     /** As {@link ArrayLog#write(Object, int, UndoLog)}. */
     public static void write(@Nullable Object array, int index, @Nullable UndoLog log) {
         if (log != null) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
@@ -109,9 +110,15 @@ public final class Rollback {
         return spared.contains(entry.changed());
     }
 
+    /** Returns whether an object keeps its changes, because a woven library has made them outside the state. */
+    @Internal
+    public boolean isOutsideState(Object object) {
+        return CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object);
+    }
+
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */
     public void conflict(Object object, @Nullable ObjectPath place) {
-        if (CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object)) {
+        if (isOutsideState(object)) {
             return;
         }
         Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();

@@ -198,6 +198,7 @@ final class CopySeparation {
                     && left.contains(object)
                     && !kept.contains(object)
                     && !isDerived(object)
+                    && !log.rollback().isOutsideState(object)
                     && !tryRevert(watched, copy)) {
                 if (watched.map != null && !watched.traits.isJdk()) {
                     failures.add(RestoreFailure.inUse(watched.place())); // Filling a cache again is harmless.
