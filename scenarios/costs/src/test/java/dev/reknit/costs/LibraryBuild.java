@@ -63,12 +63,24 @@ final class LibraryBuild {
         for (String each : List.of("Jobs", "Exchange", "library/Meter")) {
             arguments.add(RESOURCES.resolve("programs/" + each + ".java").toString());
         }
+        arguments.add(Files.writeString(folder.resolve("Roads.java"), blockOfGuide("java jgrapht")).toString());
         for (String each : SUBJECTS) {
             arguments.add(writeFacade(each).toString());
         }
         if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)) != 0) {
             throw new IllegalStateException("The programs do not compile; see stderr");
         }
+    }
+
+    /** Returns the guide's first code block of a kind. */
+    static String blockOfGuide(String kind) throws IOException {
+        String page = Files.readString(Path.of("../../docs/state/library-state.md"));
+        return page.split("```" + kind + "\n", -1)[1].split("```", -1)[0];
+    }
+
+    /** Returns the output of the guide's program. */
+    List<String> runGuide(Path classes) throws IOException, InterruptedException {
+        return run(ChildJvm.java().classPath(classPath(classes)).main("Roads", List.of()), "log");
     }
 
     private Path writeFacade(String subject) throws IOException {

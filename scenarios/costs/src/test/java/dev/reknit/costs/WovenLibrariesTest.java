@@ -48,7 +48,7 @@ class WovenLibrariesTest {
 
     @ParameterizedTest
     @EnumSource
-    @SlowExcept({1, 2})
+    @SlowExcept(1)
     void seededCallsOfWhichAThirdFail_stateIsRolledBack_andEphemeralAndStaticObjectsAreNot(Way way) throws Exception {
         List<String> lines = switch (way) {
             case BUILD -> build.runSubjects(build.classPath(woven), CALLS, SEED, false);
@@ -65,6 +65,11 @@ class WovenLibrariesTest {
     }
 
     @Test
+    void programOfTheGuide_printsItsOutput() throws Exception {
+        assertThat(build.runGuide(woven)).contains(LibraryBuild.blockOfGuide("text").strip());
+    }
+
+    @Test
     void tenTimesTheEntries_aSmallChangeAndItsRollbackAllocateAtMostTwiceAsMuch() throws Exception {
         List<String> programs = LibraryBuild.WORKLOADS.stream()
                 .flatMap(each -> Stream.of(each, "Declining$" + each))
@@ -73,7 +78,6 @@ class WovenLibrariesTest {
         List<Cost> small = build.measure(woven, programs, 1_000, /* millis= */ 0);
         List<Cost> large = build.measure(woven, programs, 10_000, /* millis= */ 0);
 
-        System.out.println(programs + "\n" + small + "\n" + large);
         assertSoftly(softly -> IntStream.range(0, programs.size())
                 .forEach(i -> softly.assertThat(large.get(i).bytes())
                         .as("bytes for a call of %s", programs.get(i))

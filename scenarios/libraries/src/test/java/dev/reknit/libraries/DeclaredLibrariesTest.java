@@ -130,7 +130,7 @@ class DeclaredLibrariesTest {
     @MethodSource("ways")
     void guide_printsItsLinesAtOnce_andTheJobsSurviveHalts(Way way) throws Exception {
         String page = Files.readString(Path.of("../../docs/state/library-state.md"));
-        String source = page.split("```(java quartz)?", -1)[1];
+        String source = page.split("```java quartz", -1)[1].split("```", -1)[0];
         DeclaringProgram program = new DeclaringProgram(way, folder).build(source, List.of());
 
         List<String> lines = DeclaringProgram.linesIn(program.run(false, "a"));

@@ -270,7 +270,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             case DEPENDENCY -> "";
             case MODULE -> ", or " + UnwovenClasses.WEAVE_MODULE;
             case OWN -> ", or weave its superclass; set state = true for the plugin in its module";
-            case FOLDER, JAR, BUNDLE -> ", or weave it; add the agent option state=" + part.binaryName();
+            case FOLDER, JAR, BUNDLE -> ", or weave it if it is yours; add the agent option state=" + part.binaryName();
         };
     }
 

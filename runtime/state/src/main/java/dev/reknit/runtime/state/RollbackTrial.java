@@ -109,7 +109,7 @@ public final class RollbackTrial {
                     plan.site() + " is not rolled back: " + found.path() + " is " + found.actual()
                             + " after the rollback, but was " + found.expected() + " before the call. If no other code"
                             + " uses this state during the call, annotate the class with @OwnsState. If the agent's"
-                            + " option state selects a library, remove the library from it. If the field is not state,"
+                            + " option state selects a library, use the option library instead. If the field is not state,"
                             + " mark it @Ephemeral",
                     cause);
         }
