@@ -304,8 +304,25 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private void copyForRollback(@Nullable Object object, UndoLog log) {
         if (isCopiedOnRead(log)) {
             copyWholeMap(log);
+            reportRead(object, log);
         } else {
             UndoLog.reach(collection(), object, log); // Copies it for a rollback, if it is untracked.
+        }
+    }
+
+    /**
+     * Notes that the call has obtained an object that was copied with the whole map. If the reader is code without
+     * barriers, a rollback would otherwise take its changes of the object for those of another thread.
+     */
+    final void reportRead(@Nullable Object object, UndoLog log) {
+        if (object != null && log.scopes().innermost().hasCopied(object)) {
+            UndoLog.reach(collection(), object, log);
+        }
+    }
+
+    private void reportEachRead(@Nullable Object[] all, UndoLog log) {
+        for (Object each : all) {
+            reportRead(each, log);
         }
     }
 
@@ -352,6 +369,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private void trackKeysInScope(UndoLog log) {
         if (isCopiedOnRead(log)) {
             copyWholeMap(log);
+            if (untrackedKeys) {
+                reportEachRead(keys(), log);
+            }
         } else if (untrackedKeys) {
             copyEachForRollback(keys(), log);
             Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
@@ -361,6 +381,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private void trackValuesInScope(UndoLog log) {
         if (isCopiedOnRead(log)) {
             copyWholeMap(log);
+            if (untrackedValues) {
+                reportEachRead(values(), log);
+            }
         } else if (untrackedValues) {
             copyEachForRollback(values(), log);
             Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.

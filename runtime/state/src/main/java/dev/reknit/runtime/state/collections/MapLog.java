@@ -63,6 +63,9 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         } else {
             copyWholeMap(log);
         }
+        if (hasUntrackedValues()) {
+            reportRead(get(key), log); // The mutator passes the old value to a function, or returns it.
+        }
     }
 
     /** Copies a key's value if necessary, before a function receives it. That may change an unstable key, so such a key is saved now. */
