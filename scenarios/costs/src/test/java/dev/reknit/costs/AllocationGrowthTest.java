@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,9 +20,9 @@ class AllocationGrowthTest {
     @ParameterizedTest
     @EnumSource(names = {"CHECKPOINTED", "DURABLE"})
     void tenTimesTheSize_allocatesAtMostTwiceAsMuchForEachItem(Mode mode, @TempDir Path folder) throws Exception {
-        // The other durable programs change tables with mutable keys, which a commit compares whole.
-
-        List<CostProgram> programs = mode == Mode.DURABLE ? List.of(CostProgram.GAME) : List.of(CostProgram.values());
+        List<CostProgram> programs = Stream.of(CostProgram.values())
+                .filter(each -> mode != Mode.DURABLE || each.canBeDurable())
+                .toList();
         CostBuild build = new CostBuild(folder, mode);
 
         Map<CostProgram, Cost> small = build.measure(programs, 1, /* millis= */ 0);

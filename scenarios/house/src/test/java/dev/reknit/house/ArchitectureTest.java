@@ -468,7 +468,7 @@ class ArchitectureTest {
         arrows.put("store", Set.of("", "config", "event", "lock", "store.lifecycle", "time"));
         arrows.put("store.internal", Set.of("", "event", "store"));
         arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
-        arrows.put("encoding", Set.of("", "event", "state", "state.collections", "state.fields"));
+        arrows.put("encoding", Set.of("", "event", "state", "state.collections", "state.fields", "state.keys"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
         arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
         arrows.put("journal", Set.of("", "encoding", "state", "state.collections", "store"));

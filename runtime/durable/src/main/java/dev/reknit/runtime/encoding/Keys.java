@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.keys.ChangedKey;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -113,16 +114,21 @@ public final class Keys {
 
     /**
      * Returns the element that represents a key in a set of changed keys. Two tokens are equal only if their keys have
-     * the same bytes. The token of a token is that token itself.
+     * the same bytes. The token of a token, or of a {@link ChangedKey}, is that object itself.
      */
     public static @Nullable Object token(@Nullable Object key) {
-        return key instanceof Identity || isKeyEqualByBytes(key, /* sorted= */ false) ? key : new Identity(key);
+        return isKeyEqualByBytes(key, /* sorted= */ false) || key instanceof Identity || key instanceof ChangedKey
+                ? key
+                : new Identity(key);
     }
 
     /** Returns the key that a {@link #token} represents. */
     @Internal
     public static @Nullable Object ofToken(@Nullable Object token) {
-        return token instanceof Identity identity ? identity.key : token;
+        if (isKeyEqualByBytes(token, /* sorted= */ false)) {
+            return token;
+        }
+        return token instanceof Identity identity ? identity.key : token instanceof ChangedKey of ? of.key() : token;
     }
 
     /** Returns whether a collection treats another key as equal to this one exactly if their bytes are equal. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,16 @@ public interface ChangedObjects {
 
     /** Reports that the mapping of one key, or the presence of one set element, may have changed. */
     void changed(Object collection, @Nullable Object key);
+
+    /**
+     * Reports the change of one key whose hash code or order may change, such as an entity.
+     *
+     * @param key a {@link dev.reknit.runtime.state.keys.ChangedKey}
+     */
+    @Internal
+    default void changedMutableKey(Object collection, Object key) {
+        changed(collection);
+    }
 
     /** Reports that one element of an array may have changed. */
     default void changedElement(Object array, int index) {

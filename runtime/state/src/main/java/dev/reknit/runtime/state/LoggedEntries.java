@@ -223,7 +223,7 @@ final class LoggedEntries {
         } else if (hasKey(undo)) {
             to.changed(changed, key(undo, first, undoAt));
         } else {
-            to.changed(changed);
+            undo.report(changed, references[first], to);
         }
     }
 

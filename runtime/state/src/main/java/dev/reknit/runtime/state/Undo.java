@@ -88,6 +88,12 @@ public abstract class Undo {
         return first instanceof TrackedCollection ? first : this;
     }
 
+    /** Reports the {@linkplain #changed changed} object of an entry without {@link #keyAt}, given its first reference. */
+    @Internal
+    protected void report(Object changed, @Nullable Object first, ChangedObjects to) {
+        to.changed(changed);
+    }
+
     /** Returns whether the entry's numbers identify a position in a collection. */
     protected boolean hasIndex() {
         return false;

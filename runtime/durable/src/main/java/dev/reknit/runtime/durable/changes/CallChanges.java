@@ -216,6 +216,16 @@ public final class CallChanges implements ChangedObjects {
         }
     }
 
+    /** The readers of a shared store cannot apply a change of such a key, so there the table is compared instead. */
+    @Override
+    public void changedMutableKey(Object collection, Object key) {
+        if (table.classes().owners().isExclusive()) {
+            changed(collection, key);
+        } else {
+            changed(collection);
+        }
+    }
+
     @Override
     public void copied(Several all) {
         all.forEach(this::copied);

@@ -296,6 +296,14 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     @Override
+    public void changedMutableKey(Object collection, Object key) {
+        reportToOwner(
+                collection,
+                each -> each.mayHave(collection),
+                each -> each.callChanges().changedMutableKey(collection, key));
+    }
+
+    @Override
     public void changedElement(Object array, int index) {
         reportToOwner(
                 array, each -> each.mayHave(array), each -> each.callChanges().changedElement(array, index));

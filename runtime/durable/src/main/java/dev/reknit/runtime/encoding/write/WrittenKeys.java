@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.state.collections.StoredKey;
+import dev.reknit.runtime.state.keys.ChangedKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * holds {@code "a"}, and a call puts {@code "A"}. The <i>logged</i> key, which the call has reported, is then {@code
  * "A"}, while the <i>held</i> key stays {@code "a"}. So the put is written with the held key, after a removal of the
  * logged one. If a call removes a key, the undo log has the key object that the collection held.
+ *
+ * <p>A mutable key, such as an entity, arrives as a {@link ChangedKey}. If its hash code or order has changed since
+ * its insertion, the lookup misses it although the collection holds it. The collection is then written whole.
  */
 public final class WrittenKeys {
     private static final Object ABSENT = new Object();
@@ -59,16 +63,19 @@ public final class WrittenKeys {
         }
         @Nullable Object[] all = tokens.toArray(keys); // Fills and returns the keys array. The loop unwraps the tokens.
         boolean byBytes = true;
+        boolean hasMutableKey = false;
         for (int i = 0; i < all.length; i++) {
-            all[i] = Keys.ofToken(all[i]);
+            Object token = all[i];
+            all[i] = Keys.ofToken(token);
+            hasMutableKey |= all[i] != token && token instanceof ChangedKey;
             byBytes &= Keys.isFoundByBytes(collection, all[i]);
         }
-        if (!byBytes && !(allowsStoredKeys && StoredKey.isLogged(collection))) {
+        if (!byBytes && !(allowsStoredKeys && (hasMutableKey || StoredKey.isLogged(collection)))) {
             return false;
         }
         try {
             findAll(byBytes);
-            return true;
+            return !hasMutableKey || !holdsMissedKey(tokens);
         } catch (RuntimeException rejectedKey) { // The collection's lookup has thrown, as a TreeMap does for null.
             return false;
         }
@@ -82,6 +89,51 @@ public final class WrittenKeys {
             if (!byBytes && values[i] != ABSENT) {
                 heldKeys[i] = StoredKey.in(collection, keys[i]);
             }
+        }
+    }
+
+    /**
+     * Returns whether the collection holds a key that the lookup has missed. A key that was removed and never inserted
+     * is known to be gone. Any other missed key needs a pass over the collection, which runs no application code.
+     */
+    private boolean holdsMissedKey(Collection<?> tokens) {
+        Map<@Nullable Object, Absence> missed = null;
+        int index = 0;
+        for (Object each : tokens) {
+            if (values[index] == ABSENT || heldKeys[index] != keys[index]) {
+                missed = missed == null ? new IdentityHashMap<>(2) : missed;
+                missed.merge(keys[index], Absence.of(each), Absence::stronger);
+            }
+            index++;
+        }
+        if (missed == null || (!missed.containsValue(Absence.UNEXPLAINED) && !missed.containsValue(Absence.DOUBTFUL))) {
+            return false;
+        }
+        for (Object each : collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection) {
+            if (missed.containsKey(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The evidence that one change gives about a missed key. A later constant overrules an earlier one. */
+    private enum Absence {
+        /** The change has only replaced the key's value, or {@link #compare} has found it a second time. */
+        UNEXPLAINED,
+        REMOVED,
+        /** The key may have been inserted after its removal. */
+        DOUBTFUL;
+
+        static Absence of(@Nullable Object token) {
+            if (!(token instanceof ChangedKey change)) {
+                return UNEXPLAINED;
+            }
+            return change.isLastingRemoval() ? REMOVED : change.growth() == 0 ? UNEXPLAINED : DOUBTFUL;
+        }
+
+        Absence stronger(Absence other) {
+            return compareTo(other) < 0 ? other : this;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.keys;
 
+import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -22,6 +23,18 @@ public final class TableChange {
         @Override
         protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
             return first instanceof TableChange change && !change.isCancelled ? change.table.collection() : null;
+        }
+
+        @Override
+        protected void report(Object collection, @Nullable Object first, ChangedObjects to) {
+            TableChange change = (TableChange) Objects.requireNonNull(first);
+            if (change.after != null && change.explains(change.after)) {
+                KeyedTable table = change.table;
+                to.changedMutableKey(
+                        collection, new ChangedKey(table, change.before.key(), change.growth, table.rollbacks));
+            } else {
+                to.changed(collection);
+            }
         }
 
         @Override
@@ -122,6 +135,7 @@ public final class TableChange {
 
     private void undo(TableChanges all) {
         all.forgetNewest(table);
+        table.rollbacks++;
         if (isCancelled || (!all.hasDraft(table) && undoInPlace())) {
             return;
         }

@@ -155,6 +155,7 @@ public final class TableChanges {
         if (use.copy == null) {
             deferred.add(use);
         }
+        use.table.rollbacks++;
         use.copy = copy;
         use.draft = null;
         use.isFromDraft = false;
