@@ -269,6 +269,11 @@
                                     <artifactId>quartz</artifactId>
                                     <version>2.5.0</version>
                                 </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.jgrapht</groupId>
+                                    <artifactId>jgrapht-core</artifactId>
+                                    <version>1.5.2</version>
+                                </artifactItem>
                             </artifactItems>
                         </configuration>
                     </execution>

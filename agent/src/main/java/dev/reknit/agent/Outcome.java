@@ -114,6 +114,8 @@ final class Outcome {
                 || code == WeaveCode.RETRY_CHANGES_LOADED_OBJECT
                 || code == WeaveCode.STATE_HAS_POOL_INSTANCES
                 || code == WeaveCode.EPHEMERAL_UNMATCHED
+                || code == WeaveCode.CONSTANT_UNMATCHED
+                || code == WeaveCode.CONSTANT_MAY_CHANGE
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE;
     }

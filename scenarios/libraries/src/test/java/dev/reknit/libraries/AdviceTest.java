@@ -89,7 +89,7 @@ class AdviceTest {
                     "{2=0}"),
             new Case(
                     "Extending",
-                    COUNT + "static class Tags extends ArrayList<String> { } final List<String> tags = new Tags();",
+                    COUNT + "static class Tags extends Vector<String> { } final List<String> tags = new Tags();",
                     "ERROR|Extending.tags|fields of a class that does not extend it",
                     "static class Tags { final List<String> all = new ArrayList<>(); } final Tags tags = new Tags(); Object show() { return tags.all; } @Journaled void step() { tags.all.add(\"a\"); }",
                     "[a, a]"),

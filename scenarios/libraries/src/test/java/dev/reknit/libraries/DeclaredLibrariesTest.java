@@ -177,7 +177,7 @@ class DeclaredLibrariesTest {
         DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder)
                 .library("""
                 public class Tree {
-                    static class Nodes extends ArrayList<String> {}
+                    static class Nodes extends Vector<String> {}
                     static List<String> nodes() { return new Nodes(); }
                     final List<String> children = nodes();
                     final List<Object> mixed = new ArrayList<>(List.of("data", new Object()));

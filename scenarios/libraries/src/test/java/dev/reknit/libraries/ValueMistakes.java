@@ -230,12 +230,10 @@ final class ValueMistakes {
                             EPHEMERAL),
                     mistake(
                             "Extending",
-                            holding("new Tags()", "static class Tags extends ArrayList<String> { }"),
+                            holding("new Tags()", "static class Tags extends Vector<String> { }"),
                             "Self.held|keep the data in fields of a class that does not extend it",
                             "2",
-                            replace(
-                                    "extends ArrayList<String> { }",
-                                    "{ final List<String> all = new ArrayList<>(); }")),
+                            replace("extends Vector<String> { }", "{ final List<String> all = new ArrayList<>(); }")),
                     mistake(
                             "Cached",
                             holding("com.google.common.cache.CacheBuilder.newBuilder().build()", ""),

@@ -1,6 +1,5 @@
 package dev.reknit.programs;
 
-import com.acme.everyday.Everyday;
 import dev.reknit.programs.Told.Outcome;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A run of the program in a separate process. Its arguments are the objects, the steps and the ending. It prints the
+ * A run of the program in a separate process. Its arguments are the objects, the steps, the ending and the program. It prints the
  * recovered state, and the start and end of each step.
  */
 final class Child implements Player.Listener {
@@ -22,7 +21,8 @@ final class Child implements Player.Listener {
         PrintStream output = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         List<Integer> objects =
                 Arrays.stream(arguments[0].split(",")).map(Integer::valueOf).toList();
-        Program program = new Everyday();
+        Program program = (Program)
+                Class.forName("com.acme." + arguments[3]).getConstructor().newInstance();
         objects.forEach(program::object);
         objects.forEach(each -> output.println("found " + each + " " + Twin.state(program, objects, each)));
         output.println("ready");

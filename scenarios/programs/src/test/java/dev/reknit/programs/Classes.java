@@ -15,13 +15,18 @@ import java.util.stream.Stream;
 final class Classes extends URLClassLoader {
     private final UnaryOperator<String> constants;
 
-    private Classes(URL[] places, UnaryOperator<String> constants) {
+    /** The class of the program, relative to {@code com.acme}. */
+    final String program;
+
+    private Classes(URL[] places, UnaryOperator<String> constants, String program) {
         super(places, Classes.class.getClassLoader());
+        this.program = program;
         this.constants = constants;
     }
 
     static Classes in(Path... places) {
-        return new Classes(Stream.of(places).map(Classes::url).toArray(URL[]::new), UnaryOperator.identity());
+        return new Classes(
+                Stream.of(places).map(Classes::url).toArray(URL[]::new), UnaryOperator.identity(), "everyday.Everyday");
     }
 
     private static URL url(Path place) {
@@ -34,7 +39,12 @@ final class Classes extends URLClassLoader {
 
     /** The same classes, with an entry of their constant pools replaced by one of equal length. */
     Classes replacing(String constant, String replacement) {
-        return new Classes(getURLs(), bytes -> constants.apply(bytes).replace(constant, replacement));
+        return new Classes(getURLs(), bytes -> constants.apply(bytes).replace(constant, replacement), program);
+    }
+
+    /** The same classes, with another program in the place of {@link #everyday}. */
+    Classes running(String otherProgram) {
+        return new Classes(getURLs(), constants, otherProgram);
     }
 
     @Override
@@ -54,7 +64,7 @@ final class Classes extends URLClassLoader {
 
     /** A new run of the program that uses all of them. */
     Program everyday() {
-        return (Program) make("everyday.Everyday");
+        return (Program) make(program);
     }
 
     /** Creates an object of a class, whose name is relative to {@code com.acme}. */

@@ -26,17 +26,24 @@ final class KilledTrial {
     /** Selects the next process: even ones use the tests' Java, and every third pair is woven by the agent. */
     private int number;
 
-    private KilledTrial(Plan plan, Path folder, long seed) {
+    private final String program;
+
+    private KilledTrial(Classes plain, Plan plan, Path folder, long seed) {
+        this.program = plain.program;
         this.plan = plan;
         this.folder = folder;
         random = new Random(seed);
         number = random.nextInt(6);
-        twin = new Twin(Version.OF_THIS_BUILD.plain(), plan.objects());
+        twin = new Twin(plain, plan.objects());
     }
 
     /** Runs the program in an empty folder; throws {@link AssertionError} if a guarantee is violated. */
     static void run(Plan plan, Path folder, long seed) throws Throwable {
-        KilledTrial trial = new KilledTrial(plan, folder, seed);
+        run(Version.OF_THIS_BUILD.plain(), plan, folder, seed);
+    }
+
+    static void run(Classes plain, Plan plan, Path folder, long seed) throws Throwable {
+        KilledTrial trial = new KilledTrial(plain, plan, folder, seed);
         try {
             for (Leg each : plan.legs()) {
                 trial.run(each);
@@ -143,6 +150,7 @@ final class KilledTrial {
                         Child.class,
                         plan.objects().stream().map(String::valueOf).collect(Collectors.joining(",")),
                         leg.steps().stream().map(Step::toString).collect(Collectors.joining(";")),
-                        leg.end().name());
+                        leg.end().name(),
+                        program);
     }
 }

@@ -42,6 +42,7 @@ public final class ClassIndex {
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
     private final EphemeralTypes ephemerals;
+    private final NamedConstants constants;
 
     /** Null unless this index serves the weaving of a library. */
     private final @Nullable Library library;
@@ -122,6 +123,12 @@ public final class ClassIndex {
         this.files = files;
         this.library = library;
         this.ephemerals = new EphemeralTypes(this, files);
+        this.constants = new NamedConstants(this, files);
+    }
+
+    /** Returns the declarations of the constants that are saved by name. */
+    public NamedConstants constants() {
+        return constants;
     }
 
     /** Returns an index of the same classes, in which those of a library are the only ones that may be woven. */

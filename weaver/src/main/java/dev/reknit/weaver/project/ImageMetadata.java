@@ -2,6 +2,7 @@ package dev.reknit.weaver.project;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.view.Json;
@@ -96,6 +97,7 @@ public final class ImageMetadata {
         find(classes.inspected.stream()).forEach(this::addInspected);
         find(classes.application.stream()).forEach(this::addApplication);
         find(classes.mentioned()).forEach(this::addMentioned);
+        index.constants().owners().forEach(each -> register(each, "allDeclaredFields"));
         for (byte[] settings : classPath.all(SourceProbe.FILE).values()) {
             Stream<String> words =
                     Pattern.compile("[^\\p{javaJavaIdentifierPart}.]+").splitAsStream(new String(settings, UTF_8));
@@ -139,6 +141,13 @@ public final class ImageMetadata {
         reflection.add(entry(type.binaryName(), isConditional, flags));
         if (isSerializable && isLinkable(type)) {
             serialization.add(entry(type.binaryName(), isConditional, List.of()));
+            List<ClassModel> levels = index.withSuperclasses(type);
+            String base =
+                    String.valueOf(levels.get(levels.size() - 1).superName()).replace('/', '.');
+            if (Remedies.isExtensible(base)) { // Recovery allocates the object by the constructor of the JDK class.
+                serialization.add(
+                        entry(type.binaryName(), isConditional, Map.of("customTargetConstructorClass", base)));
+            }
         }
         fieldCounts.add(type.binaryName() + " " + type.fields().size() + "\n");
     }
@@ -195,11 +204,17 @@ public final class ImageMetadata {
     }
 
     private static String entry(String name, boolean isConditional, List<String> flags) {
+        Map<String, Object> attributes = new LinkedHashMap<>();
+        flags.forEach(each -> attributes.put(each, true));
+        return entry(name, isConditional, attributes);
+    }
+
+    private static String entry(String name, boolean isConditional, Map<String, Object> attributes) {
         Map<String, Object> entry = new LinkedHashMap<>(Map.of("name", name));
         if (isConditional) {
             entry.put("condition", Map.of("typeReachable", name));
         }
-        flags.forEach(each -> entry.put(each, true));
+        entry.putAll(attributes);
         return Json.of(entry);
     }
 

@@ -32,6 +32,8 @@ final class Verdict {
             WeaveCode.STATE_BEHIND_SUPERTYPE,
             WeaveCode.STATE_MAY_BE_SERVICE,
             WeaveCode.EPHEMERAL_UNMATCHED,
+            WeaveCode.CONSTANT_UNMATCHED,
+            WeaveCode.CONSTANT_MAY_CHANGE,
             WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
             WeaveCode.STATE_HAS_POOL_INSTANCES,
             WeaveCode.STATE_LAZY_EVALUATED,

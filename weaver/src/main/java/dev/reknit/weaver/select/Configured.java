@@ -84,19 +84,17 @@ public final class Configured {
         return found;
     }
 
-    /** Returns warnings for the names of {@code reknit/ephemeral} that match nothing, once for each index. */
+    /** Returns warnings for the names of ephemerals and constants that match nothing, once for each index. */
     public static List<Problem> unmatchedEphemerals(ClassIndex index) {
-        return index.ephemerals().takeUnmatched().stream()
-                .map(each -> new Problem(
-                        Problem.Severity.WARNING,
-                        SourceProbe.FILE,
-                        "",
-                        "",
-                        null,
-                        null,
-                        each,
-                        WeaveCode.EPHEMERAL_UNMATCHED))
+        return Stream.concat(
+                        unmatched(index.ephemerals().takeUnmatched(), WeaveCode.EPHEMERAL_UNMATCHED),
+                        unmatched(index.constants().takeUnmatched(), WeaveCode.CONSTANT_UNMATCHED))
                 .toList();
+    }
+
+    private static Stream<Problem> unmatched(List<String> messages, WeaveCode code) {
+        return messages.stream()
+                .map(each -> new Problem(Problem.Severity.WARNING, SourceProbe.FILE, "", "", null, null, each, code));
     }
 
     /** Suggests the binary name if a nested class was written with a dot, as in source code; otherwise returns "". */

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -60,6 +61,7 @@ public final class Survey {
         if (name == null) {
             return false;
         }
+        saving.subtypes().add(DurableCheck.ANY_TYPE, name);
         for (String each : OwnedTypes.supertypes(pool.get())) {
             saving.subtypes().add(each, name);
             // An annotated supertype may declare a step, which this class may override with more specific types. Those

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.Internal;
@@ -21,11 +22,13 @@ import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -79,6 +82,18 @@ public final class Keys {
                     && Stream.of(type.getRecordComponents())
                             .map(RecordComponent::getType)
                             .allMatch(each -> each.isPrimitive() || each.isEnum() || isClassEqualByBytes(each));
+        }
+    };
+
+    /** The serializers of a record that is equal by bytes, and of the records within it. */
+    private static final ClassValue<List<Serializer>> RECORDS_WITHIN = new ClassValue<>() {
+        @Override
+        protected List<Serializer> computeValue(Class<?> type) {
+            List<Serializer> all = new ArrayList<>(List.of(Serializers.of(type)));
+            for (RecordComponent each : type.getRecordComponents()) {
+                all.addAll(each.getType().isRecord() ? get(each.getType()) : List.of());
+            }
+            return all;
         }
     };
 
@@ -168,7 +183,18 @@ public final class Keys {
     private static boolean isClassEqualByBytes(Class<?> type) {
         return EQUAL_BY_BYTES.contains(type)
                 || type == BigDecimal.class
-                || (type.isRecord() && IS_RECORD_EQUAL_BY_BYTES.get(type));
+                || (type.isRecord() && IS_RECORD_EQUAL_BY_BYTES.get(type) && !mayHoldConstant(type));
+    }
+
+    /** A declared constant is written as its name, and so has other bytes than an equal record. */
+    private static boolean mayHoldConstant(Class<?> record) {
+        List<Serializer> within = RECORDS_WITHIN.get(record);
+        for (int i = 0; i < within.size(); i++) {
+            if (within.get(i).hasDeclaredConstants) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

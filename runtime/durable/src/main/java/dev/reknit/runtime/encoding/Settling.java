@@ -37,7 +37,7 @@ public final class Settling {
     private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return CapturableTypes.hasLibraryState(type)
+            return (CapturableTypes.hasLibraryState(type) || Serializers.isCollectionSubclass(type))
                     && !LibraryTypes.isKnown(type)
                     && Serializers.of(type) instanceof FieldsSerializer;
         }

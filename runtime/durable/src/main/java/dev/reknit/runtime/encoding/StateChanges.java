@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
@@ -162,9 +163,18 @@ public final class StateChanges implements StoredGraph.Observer {
         if (before instanceof StateNode.Fields old && after instanceof StateNode.Fields now) {
             compareByKey(object, old.fields(), now.fields(), Operation.SET);
         } else if (before instanceof StateNode.Entries old && after instanceof StateNode.Entries now) {
+            compareOwnFields(object, old.fields(), now.fields());
             compareByKey(object, old.entries(), now.entries(), Operation.SET);
         } else if (before instanceof StateNode.Elements old && after instanceof StateNode.Elements now) {
+            compareOwnFields(object, old.fields(), now.fields());
             compareElements(object, now.type(), 0, old.elements(), now.elements());
+        }
+    }
+
+    /** Compares the fields that a subclass adds to a JDK collection. */
+    private void compareOwnFields(long object, Map<String, StateNode> before, Map<String, StateNode> after) {
+        if (stored.typeOf(stored.slot(object)).descriptor.kind() == Kind.OBJECT) {
+            compareByKey(object, before, after, Operation.SET);
         }
     }
 

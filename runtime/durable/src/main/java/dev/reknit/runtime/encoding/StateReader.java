@@ -15,6 +15,7 @@ import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SavedOrders;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.SupersededValues;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
@@ -444,6 +445,9 @@ public final class StateReader extends ByteInput {
         depth++;
         begin(type);
         Object made = serializer.make(this);
+        if (Serializers.isDeclaredConstant(made, serializer)) { // A codec has returned it, and now a name is saved.
+            graph.noteDiffersFromStored();
+        }
         // Removed fields may hold objects of classes that no longer exist.
         boolean wasLenient = graph.setLenient(true);
         keepUnknown(made);

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
@@ -89,9 +90,10 @@ public final class StateTree {
         if (type.contents() == Contents.NONE) {
             return new StateNode.Fields(number, type.name(), fields);
         }
-        // These stored fields only count the elements.
-        fields.remove("size");
-        fields.remove("length");
+        if (type.kind() == Kind.BUILT_IN) { // These stored fields only count the elements.
+            fields.remove("size");
+            fields.remove("length");
+        }
         if (type.contents() == Contents.ENTRIES) {
             Map<StateNode, StateNode> entries = allEntries(slot, in);
             if (hasKnownOrder(type, fields, entries.keySet())) {

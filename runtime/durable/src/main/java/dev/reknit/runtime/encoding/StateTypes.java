@@ -15,6 +15,7 @@ import dev.reknit.runtime.encoding.types.AssignableTypes;
 import dev.reknit.runtime.encoding.types.CodecSerializer;
 import dev.reknit.runtime.encoding.types.Codecs;
 import dev.reknit.runtime.encoding.types.ConstantSerializer;
+import dev.reknit.runtime.encoding.types.DeclaredConstants;
 import dev.reknit.runtime.encoding.types.DeclaredTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
@@ -83,6 +84,9 @@ public final class StateTypes {
 
     private final RenamedClasses renamed;
 
+    /** Null unless the loader sees a line of {@code reknit/constants}. */
+    private final @Nullable DeclaredConstants constants;
+
     /** The classes that were given by name. */
     private final List<Class<?>> declared;
 
@@ -105,7 +109,9 @@ public final class StateTypes {
             Map<String, Class<?>> byName,
             Set<Class<?>> allowedClasses,
             @Nullable Class<?> root,
-            RenamedClasses renamed) {
+            RenamedClasses renamed,
+            @Nullable DeclaredConstants constants) {
+        this.constants = constants;
         this.renamed = renamed;
         this.root = root;
         this.byName = byName;
@@ -142,6 +148,7 @@ public final class StateTypes {
                 continue; // The missing class is reported if the state has an object of it.
             }
         }
+        Set<String> constants = loader == null ? Set.of() : Ephemerals.names(loader, SourceProbe.CONSTANTS);
         StateTypes types = new StateTypes(
                 loader,
                 owners,
@@ -149,7 +156,8 @@ public final class StateTypes {
                 new ConcurrentHashMap<>(),
                 ConcurrentHashMap.newKeySet(),
                 null,
-                new RenamedClasses(loader, names));
+                new RenamedClasses(loader, names),
+                loader == null || constants.isEmpty() ? null : new DeclaredConstants(loader, constants));
         DeclaredTypes.from(given).forEach(types::add);
         given.forEach(types::add);
         return types;
@@ -159,7 +167,7 @@ public final class StateTypes {
      * Returns an allowlist with the same classes for the state of another object, without resolving the classes again.
      */
     public StateTypes with(StateOwners otherOwners) {
-        return new StateTypes(loader, otherOwners, declared, byName, allowedClasses, root, renamed);
+        return new StateTypes(loader, otherOwners, declared, byName, allowedClasses, root, renamed, constants);
     }
 
     /**
@@ -169,12 +177,25 @@ public final class StateTypes {
     public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
         StateTypes types = of(root.getClassLoader(), names);
         return new StateTypes(
-                types.loader, types.owners, types.declared, types.byName, types.allowedClasses, root, types.renamed);
+                types.loader,
+                types.owners,
+                types.declared,
+                types.byName,
+                types.allowedClasses,
+                root,
+                types.renamed,
+                types.constants);
     }
 
     @Internal
     public StateOwners owners() {
         return owners;
+    }
+
+    /** Returns the constants that are saved by name; null if none is declared. */
+    @Internal
+    public @Nullable DeclaredConstants constants() {
+        return constants;
     }
 
     /** Returns the allowed classes, in the order of their names. */
@@ -228,6 +249,9 @@ public final class StateTypes {
         if (name.equals(Descriptor.CONSTRUCTOR_VALUE)) {
             return ConstructorValues.serializerOf(descriptor);
         }
+        if (name.equals(Descriptor.DECLARED_CONSTANT)) {
+            return DeclaredConstants.SERIALIZER;
+        }
         return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
     }
 
@@ -258,7 +282,7 @@ public final class StateTypes {
     private static Serializer inStoredFormat(Class<?> type, Descriptor stored) {
         Serializer current = Serializers.of(type);
         boolean wasSavedWithoutCodec = current instanceof CodecSerializer && stored.kind() != Kind.CODEC;
-        if (wasSavedWithoutCodec && CapturableTypes.hasLibraryState(type)) {
+        if (wasSavedWithoutCodec && (CapturableTypes.hasLibraryState(type) || Serializers.isCollectionSubclass(type))) {
             current = LibraryTypes.serializer(type);
         }
         // A class may have been saved through its serialized form before it was woven.
@@ -326,20 +350,24 @@ public final class StateTypes {
     }
 
     /**
-     * Loads a record, enum or woven class of the application, if all of those are allowed. A field declared as
-     * {@code Object} or as a JDK interface may hold any of them. Instantiating one runs no application code except
+     * Loads a record, enum, woven class or subclass of a JDK collection, if all of those are allowed. A field declared
+     * as {@code Object} or as a JDK interface may hold any of them. Instantiating one runs no application code except
      * canonical constructors and class initializers.
      */
     private @Nullable Class<?> admitApplicationClass(String name) {
-        return allowsApplicationClasses() ? loadAndAdmitIf(name, StateTypes::isRecordEnumOrWoven) : null;
+        return allowsApplicationClasses() ? loadAndAdmitIf(name, StateTypes::isAllowedUndeclared) : null;
     }
 
     private boolean allowsApplicationClasses() {
         return owners != StateOwners.NONE;
     }
 
-    private static boolean isRecordEnumOrWoven(Class<?> type) {
-        return !isPlatform(type) && (type.isRecord() || type.isEnum() || Saveable.class.isAssignableFrom(type));
+    private static boolean isAllowedUndeclared(Class<?> type) {
+        return !isPlatform(type)
+                && (type.isRecord()
+                        || type.isEnum()
+                        || Saveable.class.isAssignableFrom(type)
+                        || Serializers.isCollectionSubclass(type));
     }
 
     /**

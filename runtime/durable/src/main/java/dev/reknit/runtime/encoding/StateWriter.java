@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ConstantSerializer;
+import dev.reknit.runtime.encoding.types.DeclaredConstants;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.NamedValueFields;
 import dev.reknit.runtime.encoding.types.Numbers;
@@ -88,14 +89,31 @@ public class StateWriter extends ByteOutput {
             putTagged(Tag.INT, (long) number << 1 ^ number >> 31);
         } else {
             Serializer ofValue = formOf(value.getClass());
-            // Try the name of a whole comparator, and then that of a value whose class is excluded. A lambda without a
-            // whole name is left to its serializer, which tries the remaining names.
+            // Try the name of a whole comparator, that of a value whose class is excluded, and that of a declared
+            // constant. A comparator lambda without a whole name is left to its serializer, which tries the others.
             boolean isWrittenByName = (ofValue.isComparator && putByWholeName(value))
-                    || (ofValue.isComparatorOrClock && putIfExcluded(value, ofValue));
+                    || (ofValue.isComparatorOrClock && putIfExcluded(value, ofValue))
+                    || putIfDeclared(value, ofValue);
             if (!isWrittenByName) {
                 put(value, ofValue);
             }
         }
+    }
+
+    /** Writes a {@linkplain DeclaredConstants declared constant} by its name. A search has to visit the value. */
+    private boolean putIfDeclared(Object value, Serializer ofValue) {
+        StateTypes types = classes.types();
+        DeclaredConstants declared = types == null ? null : types.constants();
+        if (declared != null) {
+            declared.nameAssigned();
+        }
+        boolean isDeclared = ofValue.hasDeclaredConstants
+                && searchVisitor == null
+                && (types == null ? DeclaredConstants.isNamed(value) : declared != null && declared.resolves(value));
+        if (isDeclared) {
+            DeclaredConstants.SERIALIZER.put(value, this);
+        }
+        return isDeclared;
     }
 
     private void put(Object value, Serializer serializer) {
@@ -103,10 +121,15 @@ public class StateWriter extends ByteOutput {
         try {
             serializer.put(value, this);
         } catch (Refusal refusal) {
-            if (trace == null || !trace.collects(refusal, reference)) {
+            if (trace == null || !trace.collects(refusal, reference, value, types())) {
                 throw refusal;
             }
             references = reference;
+        } catch (StateCaptureException ofArgument) {
+            String advice = DeclaredConstants.advice(value, types());
+            throw advice == null
+                    ? ofArgument
+                    : new StateCaptureException(ofArgument.getMessage() + ", or, " + advice, null);
         }
     }
 

@@ -64,12 +64,12 @@ public final class PropertiesFile {
         return settings;
     }
 
-    /** Returns the settings of a file on the class path, without its declarations of what is not state. */
+    /** Returns the settings of a file on the class path, without its declarations about the state. */
     @Internal
     public List<Setting> withoutDeclarations() {
         List<Setting> others = new ArrayList<>();
         for (Setting each : settings) {
-            if (!each.key().equals(SourceProbe.EPHEMERAL)) {
+            if (!each.key().equals(SourceProbe.EPHEMERAL) && !each.key().equals(SourceProbe.CONSTANTS)) {
                 others.add(each);
             }
         }

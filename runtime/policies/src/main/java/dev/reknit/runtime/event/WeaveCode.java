@@ -49,6 +49,8 @@ public enum WeaveCode implements Condition {
     STATE_BEHIND_SUPERTYPE("implementation of a declared type is not recovered exactly"),
     STATE_MAY_BE_SERVICE("thread-safe object is treated as state"),
     EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
+    CONSTANT_UNMATCHED("name in reknit/constants matches nothing"),
+    CONSTANT_MAY_CHANGE("constant that is saved by name may change"),
     RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
     METHOD_RETURNS_UNFINISHED_CALL("method returns a call or a response that is completed later"),

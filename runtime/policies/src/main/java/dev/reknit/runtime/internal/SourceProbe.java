@@ -24,6 +24,9 @@ public final class SourceProbe {
     /** The key that lists the classes and fields which are not state. It is read from the class path only. */
     public static final String EPHEMERAL = "reknit/ephemeral";
 
+    /** The key that lists the classes and fields whose constants are saved by name. It is read like the one above. */
+    public static final String CONSTANTS = "reknit/constants";
+
     /** The prefix of the keys of stores. */
     public static final String STORE = "reknit.store.";
 

@@ -1,19 +1,25 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.NamedConstants;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -22,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Warns of mutable constants in a durable state. For an enum, or a class whose fields are all final, only the name of
- * the constant is saved. For other classes only the contents are saved, so the constant is recovered as a copy.
+ * the constant is saved. For other classes only the contents are saved, so the constant is recovered as a copy,
+ * unless {@link NamedConstants} has it.
  */
 final class Constants {
     private static final Pattern MUTABLE_TYPES = Pattern.compile(
@@ -38,6 +45,57 @@ final class Constants {
     }
 
     static void check(Subject durable, StateTypes types, Problems problems) {
+        Map<String, ClassModel> models = byDescriptor(durable, types);
+        for (ClassModel each : models.values()) {
+            Constants constants = new Constants(durable, each);
+            constants.check(problems);
+            constants.checkConstantsOfOthers(models, constants::isRecoveredUnequal, problems);
+        }
+    }
+
+    /**
+     * Adds the constants that {@link #check} does not see: those of the module's other classes and interfaces, those of
+     * abstract types, and the declared ones.
+     */
+    static void checkModule(
+            Subject durable, StateTypes types, Function<String, Set<String>> subtypes, Problems problems) {
+        Map<String, ClassModel> models = byDescriptor(durable, types);
+        Set<String> owners = new TreeSet<>(subtypes.apply(DurableCheck.ANY_TYPE));
+        models.values().forEach(each -> owners.add(each.name()));
+        for (String name : owners) {
+            boolean isChecked = models.containsKey("L" + name + ";");
+            durable.index()
+                    .find(name)
+                    .map(each -> new Constants(durable, each))
+                    .ifPresent(constants -> constants.checkConstantsOfOthers(
+                            models,
+                            value -> isAbstract(value)
+                                    ? constants.hasUnequalSubtype(value, subtypes, new HashSet<>())
+                                    : !isChecked && constants.isRecoveredUnequal(value),
+                            problems));
+        }
+        NamedConstants declared = durable.index().constants();
+        for (ClassModel each : models.values()) {
+            Constants constants = new Constants(durable, each);
+            boolean isNamed = (each.access() & Opcodes.ACC_ENUM) == 0
+                    && !constants.isDurable(each)
+                    && declared.hasType(each.name());
+            if (isNamed && TypeVerdicts.extendsCollection(each, durable.index())) {
+                constants.mutableFields.add("its contents");
+            }
+            if (isNamed && constants.findMutableFields()) {
+                problems.warning(
+                        WeaveCode.CONSTANT_MAY_CHANGE,
+                        durable,
+                        "may refer to a " + each.binaryName() + " that " + SourceProbe.CONSTANTS
+                                + " declares, of which only the name is saved, so that changes of "
+                                + String.join(", ", constants.mutableFields)
+                                + " are lost; declare only the constants that never change");
+            }
+        }
+    }
+
+    private static Map<String, ClassModel> byDescriptor(Subject durable, StateTypes types) {
         Set<String> names = new TreeSet<>(types.declared());
         names.addAll(types.enums());
         names.removeIf(CallGraph.ofLibraries(durable.index(), durable.type()));
@@ -48,32 +106,59 @@ final class Constants {
                     .filter(type -> !SerialForms.isOfLibrary(type, durable.type(), durable.index()))
                     .ifPresent(type -> models.put("L" + each + ";", type));
         }
-        for (ClassModel each : models.values()) {
-            Constants constants = new Constants(durable, each);
-            constants.check(problems);
-            constants.checkConstantsOfOthers(models, problems);
-        }
+        return models;
     }
 
-    /** Only the constants in a value's own class or its superclasses are saved by name. */
-    private void checkConstantsOfOthers(Map<String, ClassModel> byDescriptor, Problems problems) {
+    /** Reports the undeclared constants of {@link #type}, once for each of their types that a copy does not equal. */
+    private void checkConstantsOfOthers(
+            Map<String, ClassModel> byDescriptor, Predicate<ClassModel> isUnequal, Problems problems) {
         Set<String> reported = new TreeSet<>();
-        for (FieldModel each : type.fields()) {
-            ClassModel value = each.isStatic() && each.isFinal() ? byDescriptor.get(each.descriptor()) : null;
-            if (value != null && isRecoveredUnequal(value) && reported.add(value.name())) {
+        for (FieldModel each : undeclaredConstants()) {
+            ClassModel value = byDescriptor.get(each.descriptor());
+            if (value != null && reported.add(value.name()) && isUnequal.test(value)) {
                 problems.warning(
                         WeaveCode.STATE_CONSTANT_UNEQUAL,
                         durable,
                         "may refer to " + type.binaryName() + "." + each.name()
                                 + ", which is recovered as a copy that does not equal it; give " + value.binaryName()
-                                + " equals and hashCode, and do not compare it by ==");
+                                + " equals and hashCode, and do not compare it by ==" + adviceFor(each));
             }
         }
     }
 
+    private List<FieldModel> undeclaredConstants() {
+        return NamedConstants.of(type)
+                .filter(each -> !durable.index().constants().includes(type, each))
+                .toList();
+    }
+
+    /** The line names the field, or its class if that has further constants of the same type. */
+    private String adviceFor(FieldModel field) {
+        boolean isSingle = undeclaredConstants().stream()
+                .noneMatch(each -> each != field && each.descriptor().equals(field.descriptor()));
+        return "; or, " + EphemeralSetting.constantAdvice(type.binaryName() + (isSingle ? "." + field.name() : ""));
+    }
+
+    private static boolean isAbstract(ClassModel value) {
+        return (value.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM)) == Opcodes.ACC_ABSTRACT;
+    }
+
+    /** A type without a known subtype counts too, since its constants are lambdas or of a library. */
+    private boolean hasUnequalSubtype(ClassModel value, Function<String, Set<String>> subtypes, Set<String> seen) {
+        Set<String> direct = subtypes.apply(value.name());
+        return direct.isEmpty()
+                || direct.stream()
+                        .filter(seen::add)
+                        .flatMap(each -> durable.index().find(each).stream())
+                        .anyMatch(each ->
+                                isAbstract(each) ? hasUnequalSubtype(each, subtypes, seen) : isRecoveredUnequal(each));
+    }
+
+    /** Only the constants in a value's own class or its superclasses are saved by name without a declaration. */
     private boolean isRecoveredUnequal(ClassModel value) {
         return (value.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_ABSTRACT)) == 0
-                && !DurableCheck.isDurable(new Subject(value, null, null, durable.annotation(), durable.index()))
+                && !isDurable(value)
+                && !TypeVerdicts.extendsCollection(value, durable.index())
                 && durable.index().withSuperclasses(value).stream()
                         .filter(each -> !each.name().equals("java/lang/Object"))
                         .noneMatch(each -> each.name().equals(type.name())
@@ -81,27 +166,32 @@ final class Constants {
                                         .isPresent());
     }
 
+    private boolean isDurable(ClassModel value) {
+        return DurableCheck.isDurable(new Subject(value, null, null, durable.annotation(), durable.index()));
+    }
+
     private void check(Problems problems) {
         boolean isEnum = (type.access() & Opcodes.ACC_ENUM) != 0;
-        String constant = type.fields().stream()
-                .filter(each ->
-                        each.isStatic() && each.isFinal() && each.descriptor().equals("L" + type.name() + ";"))
-                .map(each -> type.binaryName() + "." + each.name())
+        FieldModel field = undeclaredConstants().stream()
+                .filter(each -> each.descriptor().equals("L" + type.name() + ";"))
                 .findFirst()
                 .orElse(null);
-        if (constant == null
+        if (field == null
                 || (type.access() & Opcodes.ACC_RECORD) != 0
                 || type.isInterface()
-                || DurableCheck.isDurable(new Subject(type, null, null, durable.annotation(), durable.index()))) {
+                || isDurable(type)
+                || TypeVerdicts.extendsCollection(type, durable.index())) {
             return;
         }
+        String constant = type.binaryName() + "." + field.name();
         if (!isEnum && !type.fields().stream().filter(State::has).allMatch(FieldModel::isFinal)) {
             problems.warning(
                     WeaveCode.STATE_CONSTANT_COPIED,
                     durable,
                     "may refer to " + constant
                             + ", which is recovered as a copy, since its class has fields that are not final; do"
-                            + " not compare it by ==, and use null or a field of the durable object in its place");
+                            + " not compare it by ==, and use null or a field of the durable object in its place"
+                            + adviceFor(field));
         } else if (findMutableFields()) {
             problems.warning(
                     WeaveCode.STATE_CONSTANT_MUTABLE,

@@ -21,6 +21,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /** Validates {@link dev.reknit.Checkpointed} on a class. The types in the class's state are validated elsewhere. */
 public final class DurableCheck {
+    /** Stands for a supertype of all classes and interfaces of the module, in the lookups of subtypes. */
+    public static final String ANY_TYPE = "*";
+
     private static final String ANNOTATION = "Ldev/reknit/Checkpointed;";
 
     private final Subject at;
@@ -95,6 +98,7 @@ public final class DurableCheck {
                     .filter(each -> !reported.contains(each))
                     .forEach(each -> problems.warning(WeaveCode.STATE_BEHIND_SUPERTYPE, at, each.message()));
         }
+        Constants.checkModule(at, all, subtypes, problems);
         return all;
     }
 

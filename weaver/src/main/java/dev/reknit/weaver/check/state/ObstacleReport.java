@@ -69,6 +69,10 @@ final class ObstacleReport {
         refuse(step, "which extends " + base + " and inherits its state", remedy);
     }
 
+    void refuseSubclassWithForm(Step step) {
+        refuse(step, Remedies.FORM_OF_SUBCLASS, Remedies.WITHOUT_FORM);
+    }
+
     private void refuse(Step step, String reason, String remedy) {
         if (markReported(step)) {
             obstacles.add(new Obstacle(

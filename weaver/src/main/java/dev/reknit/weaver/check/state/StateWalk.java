@@ -254,7 +254,10 @@ public final class StateWalk {
             return true;
         }
         boolean isFunctionalInterface = Lambdas.mayBe(name);
-        if (isFunctionalInterface && !step.isSupertype()) { // A class that implements the interface is no lambda.
+        // A class that implements the interface is no lambda, and the lambda of a declared constant is saved by name.
+        if (isFunctionalInterface
+                && !step.isSupertype()
+                && !types.index().constants().hasType(name)) {
             report.warnOfLambda(step);
         }
         return isFunctionalInterface;
@@ -322,7 +325,11 @@ public final class StateWalk {
             }
             pending.add(step.as(supertype.bind(variables)).hiddenIf(isCoveredByForm(supertype.name(), type)));
         }
-        if (isStored() && TypeVerdicts.extendsPlatformState(type)) {
+        if (isStored() && TypeVerdicts.needsForm(type, types.index())) {
+            report.refuseSubclassWithForm(step);
+        } else if (isStored()
+                && TypeVerdicts.extendsPlatformState(type)
+                && (type.local() || !TypeVerdicts.extendsCollection(type, types.index()))) {
             report.refuseSubclassOfPlatform(step, type, /* isRecorded= */ goal == Goal.RECORD);
         }
         (step.isSupertype() ? inherited : declared).add(use.name());
@@ -407,6 +414,7 @@ public final class StateWalk {
      */
     private boolean isSavedByForm(ClassModel type) {
         return isStored()
+                && !TypeVerdicts.extendsCollection(type, types.index())
                 && types.index().withSuperclasses(type).stream()
                         .anyMatch(each -> !Application.isWovenAsState(each)
                                 && SerialForms.isDefined(each, types.index())

@@ -105,9 +105,10 @@ public final class TransientFields {
                 break;
             }
             Set<String> setByConstructors = new TreeSet<>();
-            // A woven class already has its recovery constructor, which the loop reads instead.
+            // A woven class already has its recovery constructor, which the loop reads instead. A subclass of a
+            // collection gets none.
             Set<String> setByRecovery = new TreeSet<>(
-                    type.isWoven()
+                    type.isWoven() || TypeVerdicts.extendsCollection(type, part.index())
                             ? Set.of()
                             : TransientInitializers.of(type, part.index()).keySet());
             for (MethodModel method : type.methods()) {

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.CapturableTypes.Verdict;
@@ -8,8 +9,10 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.SerialForms;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -114,6 +117,21 @@ record TypeVerdicts(Types types) {
     static boolean extendsPlatformState(ClassModel type) {
         String parent = type.superName();
         return parent != null && isPlatform(parent) && !CapturableTypes.holdsNothing(Display.dotted(parent));
+    }
+
+    /** Returns whether a class or a superclass extends a JDK collection whose named subclasses can be saved. */
+    static boolean extendsCollection(ClassModel type, ClassIndex index) {
+        return index.withSuperclasses(type).stream()
+                .anyMatch(each -> Remedies.isExtensible(Display.dotted(String.valueOf(each.superName()))));
+    }
+
+    /** Returns whether such a subclass is rejected, because its serialized form may restore transient fields. */
+    static boolean needsForm(ClassModel type, ClassIndex index) {
+        return extendsCollection(type, index)
+                && SerialForms.isDefined(type, index)
+                && index.withSuperclasses(type).stream()
+                        .flatMap(each -> each.fields().stream())
+                        .anyMatch(each -> each.isTransient() && !each.isStatic() && !each.isGenerated());
     }
 
     static boolean isPlatform(String name) {

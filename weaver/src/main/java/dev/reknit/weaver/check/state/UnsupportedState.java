@@ -159,6 +159,12 @@ public record UnsupportedState(
                 Display.dotted(String.valueOf(classes.get(classes.size() - 1).superName()));
         boolean isCollection = new TypeVerdicts(new Types(index)).isContainer(value.name());
         String setTo = "is set to a " + value.binaryName();
+        if (Remedies.isExtensible(jdkSuperclass) && !value.local()) {
+            String problem = setTo + ", " + Remedies.FORM_OF_SUBCLASS + ", so it cannot be saved";
+            return TypeVerdicts.needsForm(value, index)
+                    ? report.inField(type, creation.field(), problem, Remedies.WITHOUT_FORM, isCollection)
+                    : null;
+        }
         if (jdkSuperclass.startsWith("java.") && !CapturableTypes.holdsNothing(jdkSuperclass)) {
             String problem =
                     setTo + ", which extends " + jdkSuperclass + " and inherits its state, so it cannot be saved";

@@ -158,7 +158,9 @@ final class DurableCases {
                 + " object, or mark it @Ephemeral",
         "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Node.NIL,"
                 + " which is recovered as a copy, since its class has fields that are not final; do not"
-                + " compare it by ==, and use null or a field of the durable object in its place",
+                + " compare it by ==, and use null or a field of the durable object in its place; or, to save a"
+                + " constant that never changes by its name, add to reknit.properties on the class path:"
+                + " reknit/constants = dev.reknit.weaver.check.cases.DurableCases$Node.NIL",
         "warning: @Checkpointed: may refer to"
                 + " dev.reknit.weaver.check.cases.DurableCases$Size.SMALL, of which only the name is saved,"
                 + " so that changes of buyers, sold are neither saved nor rolled back; keep that in the"
@@ -290,14 +292,14 @@ final class DurableCases {
     }
 
     /** A class with the state of another. */
-    static class Listed extends ArrayList<String> {
+    static class Listed extends java.util.Vector<String> {
         private static final long serialVersionUID = 1;
     }
 
     @Checkpointed
     @Expect({
         "error: @Checkpointed: Holder.listed is a"
-                + " dev.reknit.weaver.check.cases.DurableCases$Listed, which extends java.util.ArrayList and"
+                + " dev.reknit.weaver.check.cases.DurableCases$Listed, which extends java.util.Vector and"
                 + " inherits its state, so it cannot be saved; keep the data in fields of a class that does not"
                 + " extend it; if it holds no data, make Holder.listed @Ephemeral",
         "error: @Checkpointed: Holder.lock is a java.util.concurrent.locks.ReentrantLock, which is"

@@ -12,6 +12,7 @@ import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
 import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -177,9 +178,9 @@ final class DeferredContents {
     /** Adds the elements or entries of one piece to the {@code count} earlier ones, and returns the new total. */
     private int addElements(int slot, Object made, Serializer serializer, int count) {
         // A library's serialized form is read at once, into an object that may still be blank, so it is not counted.
-        int keysBefore = serializer instanceof FormSerializer ? -1 : keyCount(made);
+        int keysBefore = serializer instanceof FormSerializer ? -1 : keyCount(serializer.withoutOverrides(made));
         int total = serializer.fill(made, loader.reader, count);
-        if (keysBefore >= 0 && keyCount(made) - keysBefore < total - count) {
+        if (keysBefore >= 0 && keyCount(serializer.withoutOverrides(made)) - keysBefore < total - count) {
             markLacking(slot); // Keys were equal, perhaps only because they are still incomplete.
         }
         return total;
@@ -393,7 +394,7 @@ final class DeferredContents {
 
     /** Returns whether a map or set finds each key that it iterates over; true for any other object. */
     boolean findsItsKeys(int slot) {
-        Object made = stored.slots().objects[slot];
+        Object made = Serializers.withoutOverrides(Objects.requireNonNull(stored.slots().objects[slot]));
         Object keys = made instanceof Map<?, ?> map ? map.keySet() : made;
         return !(keys instanceof Set<?> set) || set.stream().allMatch(set::contains);
     }

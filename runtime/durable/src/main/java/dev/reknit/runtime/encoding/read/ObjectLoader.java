@@ -30,6 +30,7 @@ import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.Host;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -537,7 +538,7 @@ public final class ObjectLoader implements ReadContext {
         }
         hasInitializedFields |=
                 reader.isMapped() && AddedFields.initialize(serializer, made, constructedSlots.get(slot), reader);
-        if (serializer instanceof FieldsSerializer) {
+        if (serializer instanceof FieldsSerializer && type.descriptor.contents() == Contents.NONE) {
             libraryTables.add(made);
         }
         lenient = true; // The values of removed fields may have classes that are gone.
@@ -585,6 +586,10 @@ public final class ObjectLoader implements ReadContext {
         BitSet evolved = new BitSet(0); // The new objects whose class has other fields than were stored.
         for (int slot = 0; slot < slots.count(); slot++) {
             Object made = slots.objects[slot];
+            // A final field or readResolve has bound a number to a constant, which later records name instead.
+            differsFromStored |= made != null
+                    && types.constants() != null
+                    && Serializers.isDeclaredConstant(made, Serializers.of(made.getClass()));
             if (made == null || !Settling.concerns(made) || durableSlots.get(slot) || restored.get(slot)) {
                 continue;
             }

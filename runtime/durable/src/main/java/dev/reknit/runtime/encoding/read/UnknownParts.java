@@ -7,11 +7,13 @@ import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.DeclaredConstants;
 import dev.reknit.runtime.encoding.types.EnumSerializer;
 import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
@@ -157,6 +159,10 @@ final class UnknownParts {
         }
         if (serializer.type() == ConstructorValues.Name.class) {
             return !canResolve.test(type, in);
+        }
+        if (type.descriptor.name().equals(Descriptor.DECLARED_CONSTANT)) {
+            DeclaredConstants declared = types.constants();
+            return declared == null || !declared.has(in.text());
         }
         // The value of a StateCodec has no fields, but a count and that many components, which are only skipped. 'L' is
         // the JVM's type letter for a reference; any other letter is that of a primitive.

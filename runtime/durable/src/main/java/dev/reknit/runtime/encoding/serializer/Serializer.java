@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and restores the objects of one class. There is one immutable instance for each class; see
+ * Writes and restores the objects of one class. There is one thread-safe instance for each class; see
  * {@code Serializers}. Recovery creates an object by {@link #make}, sets its non-final fields by {@link #load}, and
  * adds its <i>contents</i>, the elements or entries, by {@link #fill}. For an object that a constructor has already
  * created, {@link #refill} and {@link #reload} replace the first two steps.
@@ -29,6 +29,9 @@ public abstract class Serializer {
     public final boolean isComparatorOrClock;
 
     public final boolean isComparator;
+
+    /** Whether {@code reknit/constants} declares an object of the class. It is set once, and never cleared. */
+    public volatile boolean hasDeclaredConstants;
 
     private final Class<?> type;
     private final List<Shape> shapes;
@@ -99,6 +102,9 @@ public abstract class Serializer {
         throw new AssertionError(descriptor.name() + " is not a collection");
     }
 
+    /** Writes the contents that follow {@link #writeFields} in an object of a subclass of a collection. */
+    public void writeContents(Object object, StateWriter to) {}
+
     /** Creates an object. Reads the final fields and, for an immutable object, the contents. */
     public abstract Object make(StateReader from);
 
@@ -128,6 +134,11 @@ public abstract class Serializer {
     /** Returns whether an object has no contents of its own, but {@linkplain #shown shows} those of another. */
     public final boolean isView(Object object) {
         return shown(object) != null;
+    }
+
+    /** Returns the object, or a view of its contents that bypasses the overrides of a collection's subclass. */
+    public Object withoutOverrides(Object object) {
+        return object;
     }
 
     /** Returns whether an existing object can be filled. False if objects receive all their contents at creation. */

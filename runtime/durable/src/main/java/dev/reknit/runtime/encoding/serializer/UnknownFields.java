@@ -4,7 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,16 +100,22 @@ public final class UnknownFields {
             if (!levels.get(levels.size() - 1).name().equals(own.name())) {
                 levels.add(new Shape(own.name(), List.of(), List.of())); // The last level names the class.
             }
-            return Descriptor.of(own.kind(), List.copyOf(levels));
+            Contents contents = own.kind() == Kind.OBJECT ? own.contents() : Contents.NONE;
+            return new Descriptor(own.kind(), List.copyOf(levels), contents, 0, List.of());
         }
 
         @Override
         public void write(Object object, StateWriter to) {
-            serializer.write(object, to);
+            if (descriptor().contents() == Contents.NONE) {
+                serializer.write(object, to);
+            } else {
+                serializer.writeFields(object, /* size= */ 0, to);
+            }
             UnknownFields kept = Retained.CACHE.getIfPresent(object);
             for (int i = 0; kept != null && i < kept.values.length; i++) {
                 UnknownSerializer.put(kept.fields.get(i).field().letter(), kept.values[i], to);
             }
+            serializer.writeContents(object, to);
         }
 
         @Override

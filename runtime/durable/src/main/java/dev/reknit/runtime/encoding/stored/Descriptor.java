@@ -27,6 +27,9 @@ public record Descriptor(
     /** The stored name of a comparator or clock that is saved as the name of the field that a constructor sets. */
     public static final String CONSTRUCTOR_VALUE = "dev.reknit.runtime.encoding.ConstructorValues";
 
+    /** The stored name of a constant that {@code reknit/constants} declares. */
+    public static final String DECLARED_CONSTANT = "dev.reknit.runtime.encoding.DeclaredConstant";
+
     public Descriptor(Kind kind, List<Shape> levels, Contents contents, int version, List<String> constants) {
         this(kind, levels, contents, version, constants, inOrder(levels));
     }

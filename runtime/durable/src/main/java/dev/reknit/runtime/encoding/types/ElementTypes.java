@@ -58,7 +58,12 @@ public final class ElementTypes {
 
     @SuppressWarnings("unchecked") // The element types are checked here.
     private @Nullable Object convertContents(ResolvedType declared, @Nullable Object value) {
-        if (declared.arguments().isEmpty()) {
+        if (declared.arguments().isEmpty() || value == null) {
+            return value;
+        }
+        Object contents = Serializers.withoutOverrides(value);
+        if (contents != value) { // The view is converted in place.
+            Object unused = convertContents(declared, contents);
             return value;
         }
         List<ResolvedType> arguments = declared.argumentsAs(container(value));

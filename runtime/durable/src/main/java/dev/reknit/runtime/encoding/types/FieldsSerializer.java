@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link FieldRole} decides which fields are saved.
  */
-public final class FieldsSerializer extends Serializer {
+public sealed class FieldsSerializer extends Serializer permits CollectionSubclassSerializer {
     /** The saved fields, in the order of the descriptor. */
     private final List<Field> fields;
 
@@ -35,14 +36,19 @@ public final class FieldsSerializer extends Serializer {
     private volatile @Nullable Boolean hasConstants;
 
     FieldsSerializer(Class<?> type) {
-        this(type, levels(type).stream().map(each -> shape(each, type)).toList());
+        this(type, Contents.NONE);
     }
 
-    private FieldsSerializer(Class<?> type, List<Shape> shapes) {
+    /** @param contents the kind of data that a subclass writes after the fields */
+    FieldsSerializer(Class<?> type, Contents contents) {
+        this(type, levels(type).stream().map(each -> shape(each, type)).toList(), contents);
+    }
+
+    private FieldsSerializer(Class<?> type, List<Shape> shapes, Contents contents) {
         super(
                 type,
                 shapes,
-                Descriptor.of(Kind.OBJECT, shapes.stream().map(Shape::bare).toList()));
+                new Descriptor(Kind.OBJECT, shapes.stream().map(Shape::bare).toList(), contents, 0, List.of()));
         this.fields = levels(type).stream()
                 .flatMap(each -> saved(each, type))
                 // Final fields come first.
@@ -109,7 +115,7 @@ public final class FieldsSerializer extends Serializer {
     public void put(Object object, StateWriter to) {
         Boolean mayBeConstant = hasConstants;
         if (mayBeConstant == null) {
-            mayBeConstant = finalFieldCount == fields.size() && ConstantSerializer.hasAny(type());
+            mayBeConstant = descriptor().isFixed() && ConstantSerializer.hasAny(type());
             hasConstants = mayBeConstant;
         }
         Serializer constant = mayBeConstant ? ConstantSerializer.ofConstant(object) : null;
@@ -130,10 +136,14 @@ public final class FieldsSerializer extends Serializer {
     /** Creates an object without a constructor, and reads its final fields. */
     @Override
     public Object make(StateReader from) {
-        Object made = Instances.blank(type());
+        Object made = allocate();
         from.constructing(made);
         readFields(made, 0, finalFieldCount, from);
         return made;
+    }
+
+    Object allocate() {
+        return Instances.blank(type());
     }
 
     /** Reads the non-final fields. */

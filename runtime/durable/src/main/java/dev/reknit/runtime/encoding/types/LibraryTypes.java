@@ -70,10 +70,14 @@ public final class LibraryTypes {
 
     /**
      * Returns the serializer of a class that belongs to a library, or inherits fields from one. It uses the <i>form</i>
-     * that the class defines for Java serialization, or else its fields.
+     * that the class defines for Java serialization, or else its fields. A subclass of a JDK collection is saved alike
+     * whether or not it belongs to a library.
      */
     public static Serializer serializer(Class<?> type) {
         try {
+            if (Serializers.isCollectionSubclass(type)) {
+                return CollectionSubclassSerializer.create(type);
+            }
             if (LibraryEntrySerializer.supports(type)) {
                 return new LibraryEntrySerializer(type);
             }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
@@ -13,6 +14,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,8 @@ public final class ReferencePath {
 
     /** False if only changes were written. A field that merely leads to the value then has saved data. */
     private boolean isWhole;
+
+    private final Set<Class<?>> withoutConstants = new HashSet<>(0);
 
     private int refusals;
     /** The index in {@link #steps} of the object that is being encoded. */
@@ -98,9 +102,25 @@ public final class ReferencePath {
     }
 
     /** Records a refused reference of the current object. Returns false if the writer is to throw instead. */
-    public boolean collects(Refusal refusal, int reference) {
-        add(refusal, new Step(refusal, current, reference));
+    public boolean collects(Refusal refusal, int reference, Object value, @Nullable StateTypes types) {
+        Step last = new Step(refusal, current, reference);
+        String advice = messages == null || refusals >= MAX_REFUSALS ? null : adviceFor(value, types);
+        if (messages != null && advice != null) {
+            messages.computeIfAbsent(
+                    advice, any -> path(last) + " refers to " + refusal.getMessage() + "; or, " + advice);
+        } else {
+            add(refusal, last);
+        }
         return isCollecting();
+    }
+
+    /** Searches for the constant that holds a value once for each class that has none. */
+    private @Nullable String adviceFor(Object value, @Nullable StateTypes types) {
+        String advice = withoutConstants.contains(value.getClass()) ? null : DeclaredConstants.advice(value, types);
+        if (advice == null) {
+            withoutConstants.add(value.getClass());
+        }
+        return advice;
     }
 
     /** Returns whether the writer repeats the encoding of a state, to find all its obstacles. */
@@ -141,11 +161,21 @@ public final class ReferencePath {
     /** Returns the last step of a path whose holder passes a test; null if there is none. */
     private @Nullable Step nearest(Step last, Predicate<Object> test) {
         for (Step each = last; each.from >= 0; each = steps.get(each.from)) {
-            if (test.test(holder(each))) {
+            if (test.test(holder(each)) && !isElement(each)) {
                 return each;
             }
         }
         return null;
+    }
+
+    /** Returns whether a step leads to the contents of its holder, which may also have fields. */
+    private boolean isElement(Step step) {
+        Descriptor type = Serializers.of(holder(step)).descriptor();
+        return type.contents() != Contents.NONE
+                && step.reference
+                        > type.fields().stream()
+                                .filter(each -> each.letter() == 'L')
+                                .count();
     }
 
     private Object holder(Step step) {
@@ -230,7 +260,7 @@ public final class ReferencePath {
             return "[" + index + ']';
         }
         Iterator<? extends Map.Entry<?, ?>> entries =
-                ((Map<?, ?>) object).entrySet().iterator();
+                ((Map<?, ?>) Serializers.withoutOverrides(object)).entrySet().iterator();
         for (int i = 0; i < index / 2; i++) {
             entries.next();
         }

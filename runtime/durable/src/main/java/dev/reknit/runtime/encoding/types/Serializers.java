@@ -13,7 +13,9 @@ import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.Ephemerals;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,13 @@ public final class Serializers {
 
     /** Returns the serializer of an object. */
     public static Serializer of(Object object) {
-        return of(object.getClass()).of(object);
+        Serializer ofClass = of(object.getClass());
+        return isDeclaredConstant(object, ofClass) ? DeclaredConstants.SERIALIZER : ofClass.of(object);
+    }
+
+    /** Returns whether {@code reknit/constants} declares an object, given the serializer of its class. */
+    public static boolean isDeclaredConstant(Object object, Serializer ofClass) {
+        return ofClass.hasDeclaredConstants && DeclaredConstants.isNamed(object);
     }
 
     private static Serializer find(Class<?> type) {
@@ -90,7 +98,23 @@ public final class Serializers {
         }
         boolean isLibrary =
                 !type.isInterface() && CapturableTypes.hasLibraryState(type) && RefusedSerializer.reason(type) == null;
-        return isLibrary ? LibraryTypes.serializer(type) : new RefusedSerializer(type, reason(type));
+        return isLibrary || isCollectionSubclass(type)
+                ? LibraryTypes.serializer(type)
+                : new RefusedSerializer(type, reason(type));
+    }
+
+    /** As {@link CollectionSubclassSerializer#supports}, but loads that class only for a collection. */
+    public static boolean isCollectionSubclass(Class<?> type) {
+        return (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
+                && !StateTypes.isPlatform(type)
+                && CollectionSubclassSerializer.supports(type);
+    }
+
+    /** Returns a view of the contents of a collection's subclass that runs no override, or else the object itself. */
+    public static Object withoutOverrides(Object object) {
+        return object instanceof Collection || object instanceof Map
+                ? of(object.getClass()).withoutOverrides(object)
+                : object;
     }
 
     /** Returns why a native image could not save or recover the objects of a class; null if it has their metadata. */

@@ -198,7 +198,8 @@ public final class TypeArguments {
     }
 
     /** Visits the generic fields of an application object, or the contents of a JDK container. */
-    private void visitParts(ResolvedType type, Object value, Queue<Declared> pending) throws IllegalAccessException {
+    private void visitParts(ResolvedType type, Object object, Queue<Declared> pending) throws IllegalAccessException {
+        Object value = isOfPlatform(type.raw()) ? Serializers.withoutOverrides(object) : object;
         List<ResolvedType> arguments = type.argumentsAs(ElementTypes.container(value));
         if (!isOfPlatform(type.raw())) {
             Map<Type, ResolvedType> bound = type.variablesOf(value.getClass());

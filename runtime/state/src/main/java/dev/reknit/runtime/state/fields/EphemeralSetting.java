@@ -4,21 +4,27 @@ import dev.reknit.runtime.config.PropertiesFile;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The syntax of {@code reknit/ephemeral}, which the weaver and the runtime read from the same files. */
+/** The syntax of {@code reknit/ephemeral} and {@code reknit/constants}, which the weaver and the runtime both read. */
 public final class EphemeralSetting {
     private EphemeralSetting() {}
 
     /** Returns the binary names of classes, and the {@code class.field} names, in all lines of all files. */
     public static Set<String> names(List<byte[]> files) {
-        Set<String> names = new TreeSet<>();
+        return new TreeSet<>(names(files, SourceProbe.EPHEMERAL));
+    }
+
+    /** Returns the names in the lines with a key, in their order. */
+    public static Set<String> names(List<byte[]> files, String key) {
+        Set<String> names = new LinkedHashSet<>();
         for (byte[] file : files) {
             try {
                 for (Setting each : PropertiesFile.read(SourceProbe.FILE, file).settings()) {
-                    if (each.key().equals(SourceProbe.EPHEMERAL)) {
+                    if (each.key().equals(key)) {
                         names.addAll(List.of(each.value().split("[,\\s]+", -1)));
                     }
                 }
@@ -29,6 +35,12 @@ public final class EphemeralSetting {
         }
         names.remove("");
         return names;
+    }
+
+    /** Returns the advice to declare a constant or its class, as a clause that ends with the line to paste. */
+    public static String constantAdvice(String name) {
+        return "to save a constant that never changes by its name, add to reknit.properties on the class path: "
+                + SourceProbe.CONSTANTS + " = " + name;
     }
 
     /** Returns the advice to declare a field of a library, as a clause that ends with the line to paste. */

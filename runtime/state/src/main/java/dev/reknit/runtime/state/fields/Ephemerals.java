@@ -21,7 +21,9 @@ import java.util.WeakHashMap;
  * Thread-safe.
  */
 public final class Ephemerals {
-    private static final Map<ClassLoader, Set<String>> NAMES = Collections.synchronizedMap(new WeakHashMap<>());
+    /** The names that each loader sees, by the key of their setting. */
+    private static final Map<ClassLoader, Map<String, Set<String>>> NAMES =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     private static final ClassValue<Boolean> TYPES = new ClassValue<>() {
         @Override
@@ -69,16 +71,20 @@ public final class Ephemerals {
     }
 
     private static Set<String> names(Class<?> type) {
-        ClassLoader loader = type.getClassLoader();
-        Set<String> names = NAMES.get(loader);
+        return names(type.getClassLoader(), SourceProbe.EPHEMERAL);
+    }
+
+    /** Returns the names of {@code reknit/ephemeral} or {@code reknit/constants} that a class loader sees. */
+    public static Set<String> names(ClassLoader loader, String key) {
+        Map<String, Set<String>> names = NAMES.get(loader);
         if (names == null) { // Not under the map's lock, since a class loader takes its own.
             names = read(loader);
             NAMES.put(loader, names);
         }
-        return names;
+        return names.getOrDefault(key, Set.of());
     }
 
-    private static Set<String> read(ClassLoader loader) {
+    private static Map<String, Set<String>> read(ClassLoader loader) {
         List<byte[]> files = new ArrayList<>();
         try {
             for (URL each : Collections.list(loader.getResources(SourceProbe.FILE))) {
@@ -91,6 +97,12 @@ public final class Ephemerals {
         } catch (IOException | RuntimeException unreadable) {
             // The configuration reports the file.
         }
-        return files.isEmpty() ? Set.of() : EphemeralSetting.names(files);
+        return files.isEmpty()
+                ? Map.of()
+                : Map.of(
+                        SourceProbe.EPHEMERAL,
+                        EphemeralSetting.names(files),
+                        SourceProbe.CONSTANTS,
+                        EphemeralSetting.names(files, SourceProbe.CONSTANTS));
     }
 }
