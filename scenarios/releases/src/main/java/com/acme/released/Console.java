@@ -140,6 +140,7 @@ public final class Console {
             case "edit" -> Edits.send(with[0], with[1], Integer.parseInt(with[2]));
             case "starve" -> done(() -> Edits.starve(with[0]));
             case "index-status" -> Edits.status(with[0]);
+            case "stockroom" -> Stockroom.run(with[0]);
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

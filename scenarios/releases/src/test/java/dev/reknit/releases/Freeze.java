@@ -53,7 +53,9 @@ public final class Freeze {
             Map.entry("queues", Freeze::queues),
             Map.entry("shared-queues", freeze -> freeze.inSharedStore(freeze::queues)),
             Map.entry("repairs", Freeze::repairs),
-            Map.entry("shared-repairs", freeze -> freeze.inSharedStore(freeze::repairs)));
+            Map.entry("shared-repairs", freeze -> freeze.inSharedStore(freeze::repairs)),
+            Map.entry("stockroom", Freeze::stockroom),
+            Map.entry("shared-stockroom", freeze -> freeze.inSharedStore(freeze::stockroom)));
 
     private static final Pattern ANNOTATION_PACKAGES = Pattern.compile("dev/reknit/(preset/)?\\w+\\.class");
 
@@ -390,6 +392,12 @@ public final class Freeze {
 
     private void repairs(String... settings) throws IOException {
         RepairsProcess.run("write", Release.THIS_BUILD, folder, settings);
+    }
+
+    private void stockroom(String... settings) throws IOException {
+        try (Application application = new Application(Release.THIS_BUILD, folder, settings)) {
+            application.run("stockroom write");
+        }
     }
 
     private interface Fixture {

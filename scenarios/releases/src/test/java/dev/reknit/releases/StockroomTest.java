@@ -1,0 +1,68 @@
+package dev.reknit.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.reknit.samples.postgres.PostgresServer;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** This build continues the subclasses of collections and the constants that a release stored. */
+@Tag("integration")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the fixtures record paths under /proc/self/cwd")
+class StockroomTest {
+    private static final String CONTINUED = "north [tea, jam, oil, gin] 12 [t, j, o, g]"
+            + " {gin=60 pieces 3, jam=48 pieces 3, oil=60 pieces 3, tea=0 pieces 3}";
+
+    static Stream<Release> withStockroom() throws IOException, URISyntaxException {
+        return Release.frozen().stream()
+                .filter(each -> Files.exists(each.folder().resolve("stockroom.zip")));
+    }
+
+    private static String run(String classPath, Path folder, String command, String... settings) throws IOException {
+        try (Application application = new Application(classPath, folder, settings)) {
+            return application.run(command);
+        }
+    }
+
+    @Test
+    void storeOfThisBuild_isShownAndContinued(@TempDir Path folder) throws IOException {
+        run(Release.THIS_BUILD, folder, "stockroom write");
+
+        assertThat(run(Release.THIS_BUILD, folder, "reknit show reknit-store"))
+                .contains("History (3)", "size = 9", "[2] = \"oil\"", "com.acme.released.Stockroom$Known.DOZENS");
+        assertThat(run(Release.THIS_BUILD, folder, "stockroom gin")).isEqualTo(CONTINUED);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("withStockroom")
+    void store_isContinuedByClassesOfTheRelease(Release release, @TempDir Path folder) throws IOException {
+        release.unpack("stockroom", folder);
+
+        assertThat(run(release.wovenClasses(), folder, "stockroom gin")).isEqualTo(CONTINUED);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("withStockroom")
+    void sharedStore_isContinued(Release release, @TempDir Path folder) throws Exception {
+        assumeTrue(PostgresServer.isExpected());
+        release.unpack("shared-stockroom", folder);
+        try (PostgresServer database = new PostgresServer()) {
+            Setup.connect(folder, database);
+            Setup.execute(database, Files.readString(folder.resolve("tables.sql")));
+
+            assertThat(run(Release.THIS_BUILD, folder, "stockroom gin", Setup.database(true)))
+                    .isEqualTo(CONTINUED);
+        }
+    }
+}
