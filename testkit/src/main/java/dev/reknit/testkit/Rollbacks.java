@@ -1,6 +1,8 @@
 package dev.reknit.testkit;
 
-import dev.reknit.runtime.state.RollbackTrial;
+import dev.reknit.runtime.state.Verification;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests that a failure of a checkpointed call restores the state. {@link Chaos} cannot test that, because it fails a
@@ -38,13 +40,13 @@ public final class Rollbacks {
      * @throws IllegalStateException if called within another such assertion
      */
     public static void assertRollsBack(Call call) {
-        RollbackTrial trial = RollbackTrial.begin();
+        Consumer<@Nullable Throwable> ending = Verification.beginRollbackTrial();
         Throwable thrown = null;
         try {
             call.run();
         } catch (Throwable failure) {
             thrown = failure;
         }
-        trial.end(thrown);
+        ending.accept(thrown);
     }
 }

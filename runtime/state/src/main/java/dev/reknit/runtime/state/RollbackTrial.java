@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
  * changed nothing returns normally, since it may be a getter that computes an argument of the tested call.
  *
  * <p>A trial belongs to an undo log. Recovery uses a temporary log, so the calls that it replays are left alone.
- *
- * @hidden Linkage for the testkit; not part of the API.
  */
-public final class RollbackTrial {
+final class RollbackTrial {
     private static final Map<UndoLog, RollbackTrial> RUNNING = new ConcurrentHashMap<>();
 
     private final UndoLog log = UndoLog.ofThread();
@@ -52,7 +50,7 @@ public final class RollbackTrial {
      *
      * @throws IllegalStateException if the thread has one already
      */
-    public static RollbackTrial begin() {
+    static RollbackTrial begin() {
         RollbackTrial trial = new RollbackTrial();
         if (RUNNING.putIfAbsent(trial.log, trial) != null) {
             throw new IllegalStateException("assertRollsBack is nested in another; test one call at a time");
@@ -133,7 +131,7 @@ public final class RollbackTrial {
      * @param thrown the exception of the tested code; null if it has returned
      * @throws AssertionError unless a call has changed its state, and that state was restored
      */
-    public void end(@Nullable Throwable thrown) {
+    void end(@Nullable Throwable thrown) {
         RUNNING.remove(log);
         Verification.countTrial(-1);
         if (difference != null) {

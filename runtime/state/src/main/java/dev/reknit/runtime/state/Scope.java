@@ -56,8 +56,8 @@ public abstract class Scope {
     }
 
     /**
-     * Throws if a {@link RollbackTrial} fails the call; the caller then proceeds as if the body had thrown. Needed only
-     * by code that begins to commit before it ends the scope.
+     * Throws if the testkit's {@code assertRollsBack} fails the call; the caller then proceeds as if the body had
+     * thrown. Needed only by code that begins to commit before it ends the scope.
      */
     @Internal
     public void bodyReturned() {}

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.runtime.state.verify.CopyComparison;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +101,7 @@ public final class Verification {
 
     /**
      * Returns whether small objects of a store may be compared in full to find changes that tracking missed; false at
-     * {@link Level#STRICT}, and in a {@link RollbackTrial}.
+     * {@link Level#STRICT}, and in a {@linkplain #beginRollbackTrial trial}.
      */
     public static boolean allowsFallbacks(Environment ofStore) {
         return !isEnabledAnywhere
@@ -225,6 +227,18 @@ public final class Verification {
     }
 
     // ---- rollbacks
+
+    /**
+     * Begins to fail this thread's calls at their ends, and to compare their state after the rollback.
+     *
+     * @return ends that trial, given the exception of the tested code or null. It throws an {@link AssertionError}
+     *     unless a call was rolled back exactly
+     * @throws IllegalStateException if the thread is in a trial already
+     */
+    @Internal
+    public static Consumer<@Nullable Throwable> beginRollbackTrial() {
+        return RollbackTrial.begin()::end;
+    }
 
     /** Copies an object before a call. */
     static DeepCopy copy(Object root) {
