@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A run of the program in a separate process. Its arguments are the objects, the steps, the ending and the program. It prints the
- * recovered state, and the start and end of each step.
+ * A run of the program in a separate process. Its arguments are the objects, the steps, the ending and the program.
+ * It prints the recovered state, and the start and end of each step.
  */
 final class Child implements Player.Listener {
     private final PrintStream output;

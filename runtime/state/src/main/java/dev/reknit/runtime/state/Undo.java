@@ -88,7 +88,7 @@ public abstract class Undo {
         return first instanceof TrackedCollection ? first : this;
     }
 
-    /** Reports the {@linkplain #changed changed} object of an entry without {@link #keyAt}, given its first reference. */
+    /** Reports the {@linkplain #changed changed} object of an entry without a key, given its first reference. */
     @Internal
     protected void report(Object changed, @Nullable Object first, ChangedObjects to) {
         to.changed(changed);
