@@ -53,6 +53,11 @@
                         <extraArtifact>org.scala-lang:scaladoc_3:3.3.7</extraArtifact>
                         <extraArtifact>org.scala-sbt:zinc_2.13:1.10.4</extraArtifact>
                         <extraArtifact>junit:junit:4.13.2</extraArtifact>
+                        <extraArtifact>org.apache.commons:commons-collections4:4.1</extraArtifact>
+                        <extraArtifact>org.apache.commons:commons-collections4:4.5.0</extraArtifact>
+                        <extraArtifact>org.apache.maven.plugins:maven-shade-plugin:3.6.2:maven-plugin</extraArtifact>
+                        <extraArtifact>org.apache.maven.surefire:surefire-junit-platform:3.6.1</extraArtifact>
+                        <extraArtifact>org.springframework.boot:spring-boot-maven-plugin:${spring-boot.version}:maven-plugin</extraArtifact>
                         <!-- Variants and versions that Gradle selects, and Maven does not. -->
                         <extraArtifact>org.jetbrains.kotlin:kotlin-gradle-plugin:2.4.21:module</extraArtifact>
                         <extraArtifact>org.jetbrains.kotlin:kotlin-gradle-plugin:2.4.21:jar:gradle813</extraArtifact>
@@ -80,6 +85,7 @@
                     <dependenciesToScan combine.self="override"/>
                     <systemPropertyVariables>
                         <builds.version>${project.version}</builds.version>
+                        <builds.springBoot>${spring-boot.version}</builds.springBoot>
                         <builds.localRepository>${settings.localRepository}</builds.localRepository>
                     </systemPropertyVariables>
                 </configuration>
