@@ -139,7 +139,10 @@ final class Outcome {
         if (warnedLocations.add(code + " " + Origin.in(loader, name).location())) {
             String className = name.replace('/', '.');
             connectLog();
-            log.doubtful(loader, className, code.with("", "", className + ": " + reason).text());
+            log.doubtful(
+                    loader,
+                    className,
+                    code.with("", "", className + ": " + reason).text());
         }
     }
 

@@ -128,14 +128,25 @@ final class WeavingTransformer implements ClassFileTransformer {
 
     /** A library is woven whole or not at all, so it stays unwoven if some of its classes may be loaded already. */
     private byte @Nullable [] weaveLibrary(
-            LoadedLibraries libraries, @Nullable Module module, ClassLoader loader, String name, boolean isLoaded, byte[] classFile)
+            LoadedLibraries libraries,
+            @Nullable Module module,
+            ClassLoader loader,
+            String name,
+            boolean isLoaded,
+            byte[] classFile)
             throws IOException, URISyntaxException {
         AppLoader appLoader = appLoaders.of(loader);
-        if ((isLoaded && !appLoader.isWovenAtLoad(name)) || LibraryStamp.isOn(classFile) || new RawClassFile(classFile).hasTextBeginning(Marks.WOVEN)) {
+        if ((isLoaded && !appLoader.isWovenAtLoad(name))
+                || LibraryStamp.isOn(classFile)
+                || new RawClassFile(classFile).hasTextBeginning(Marks.WOVEN)) {
             return null;
         }
         if (attached || !options.tracking() || !appLoader.seesRuntime()) {
-            outcome.warn(loader, name, WeaveCode.LIBRARY_UNWOVEN, "its library is not woven: that needs tracking, an agent that starts with the program, and a class loader that delegates dev.reknit to its parent");
+            outcome.warn(
+                    loader,
+                    name,
+                    WeaveCode.LIBRARY_UNWOVEN,
+                    "its library is not woven: that needs tracking, an agent that starts with the program, and a class loader that delegates dev.reknit to its parent");
             return null;
         }
         modules.connect(module);
@@ -197,14 +208,21 @@ final class WeavingTransformer implements ClassFileTransformer {
             appLoader.wovenAtLoad(name);
         }
         outcome.woven(loader, weaving.report());
-        if (options.isState(name) && hasTransientState(appLoader.index().whole(weaving.classFile())) && Origin.in(loader, name).isJar()) {
-            outcome.warn(loader, name, WeaveCode.LIBRARY_WOVEN_AS_STATE, "the option state selects it, so its transient fields are not rolled back, and a library may keep its data there; if its jar is a library, select it with the option library instead, or with none if it is in durable state");
+        if (options.isState(name)
+                && hasTransientState(appLoader.index().whole(weaving.classFile()))
+                && Origin.in(loader, name).isJar()) {
+            outcome.warn(
+                    loader,
+                    name,
+                    WeaveCode.LIBRARY_WOVEN_AS_STATE,
+                    "the option state selects it, so its transient fields are not rolled back, and a library may keep its data there; if its jar is a library, select it with the option library instead, or with none if it is in durable state");
         }
         return weaving.classFile();
     }
 
     private static boolean hasTransientState(ClassModel woven) {
-        return Application.isWovenAsState(woven) && woven.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT);
+        return Application.isWovenAsState(woven)
+                && woven.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT);
     }
 
     /**

@@ -158,7 +158,12 @@ public abstract class WeaveTask extends DefaultTask {
                 paths(getOtherProjects()).stream().filter(classPath::contains).toList(),
                 getMain().get(),
                 options,
-                getMain().get() ? settings.getLibraries().get().stream().distinct().map(this::library).toList() : List.of());
+                getMain().get()
+                        ? settings.getLibraries().get().stream()
+                                .distinct()
+                                .map(this::library)
+                                .toList()
+                        : List.of());
     }
 
     private NamedLibrary library(String name) {

@@ -175,7 +175,10 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
                 options,
                 LibraryCopies.resolve(executions.librariesOf(libraries()), project));
         Plugin declared = project.getPlugin(plugin.getPluginLookupKey());
-        if (!libraries().isEmpty() && directories.inPlace() && declared != null && !DefaultExecutions.binds(declared, PrepareMojo.GOAL)) {
+        if (!libraries().isEmpty()
+                && directories.inPlace()
+                && declared != null
+                && !DefaultExecutions.binds(declared, PrepareMojo.GOAL)) {
             getLog().warn("Reknit: after an upgrade of a woven library, the compiler would see its former classes; add"
                     + " the goal prepare before weave");
         }

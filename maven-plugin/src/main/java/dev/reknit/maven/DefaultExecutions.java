@@ -23,7 +23,9 @@ public final class DefaultExecutions extends AbstractMavenLifecycleParticipant {
             for (Plugin plugin : project.getBuildPlugins()) {
                 if (plugin.getKey().equals("dev.reknit:reknit-maven-plugin")) {
                     addTo(plugin);
-                    if (plugin.isExtensions() && namesLibraries(plugin, project, session) && !binds(plugin, PrepareMojo.GOAL)) {
+                    if (plugin.isExtensions()
+                            && namesLibraries(plugin, project, session)
+                            && !binds(plugin, PrepareMojo.GOAL)) {
                         plugin.addExecution(execution(plugin, PrepareMojo.GOAL, "process-resources"));
                     }
                 }

@@ -23,7 +23,8 @@ final class LibraryCopies {
             List<Path> jars = project.getArtifacts().stream()
                     .filter(each -> name.equals(each.getGroupId() + ":" + each.getArtifactId())
                             && each.getArtifactHandler().isAddedToClasspath()
-                            && List.of(Artifact.SCOPE_COMPILE, Artifact.SCOPE_RUNTIME).contains(each.getScope()))
+                            && List.of(Artifact.SCOPE_COMPILE, Artifact.SCOPE_RUNTIME)
+                                    .contains(each.getScope()))
                     .map(each -> each.getFile().toPath().toAbsolutePath().normalize())
                     .toList();
             libraries.add(new NamedLibrary(name, jars));

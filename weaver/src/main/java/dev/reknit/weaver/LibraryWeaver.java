@@ -1,7 +1,6 @@
 package dev.reknit.weaver;
 
 import dev.reknit.runtime.state.fields.FieldRole;
-import dev.reknit.weaver.check.state.UnwovenHolder;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -28,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * application links to their generated members, and it still works if the original jar comes first on the class path.
  * A library gets no policies, and none of its classes is made saveable.
  *
- * <p>The tracking analysis sees its fields with two changes. A {@code transient} field is state if it would be in the
- * unwoven library. A public field of a class that is neither public nor extended counts as package-private.
+ * <p>The tracking analysis sees its fields with two changes. A {@code transient} field is state, since libraries keep
+ * their data there. A public field of a class that is neither public nor extended counts as package-private.
  */
 public final class LibraryWeaver {
     private final Set<String> names;
@@ -116,22 +115,16 @@ public final class LibraryWeaver {
         }
 
         private int accessOf(FieldModel field, ClassModel type) {
-            boolean isExtended = extended.contains(type.name());
-            boolean isHidden = (type.access() & Opcodes.ACC_PUBLIC) == 0 && !isExtended;
+            boolean isHidden = (type.access() & Opcodes.ACC_PUBLIC) == 0 && !extended.contains(type.name());
             int access = isHidden ? field.access() & ~Opcodes.ACC_PUBLIC : field.access();
-            if (field.role() != FieldRole.TRANSIENT || isResource(type)) {
-                return access;
-            }
-            if (UnwovenHolder.role(field, type, original).isRolledBack()) {
-                return access & ~Opcodes.ACC_TRANSIENT;
-            }
-            // The field may be state in a subclass. As a public one, it is copied, for which the object's class decides.
-            return isExtended ? (access & Opcodes.ACC_FINAL) | Opcodes.ACC_PUBLIC : access;
+            return field.role() == FieldRole.TRANSIENT && !isResource(type) ? access & ~Opcodes.ACC_TRANSIENT : access;
         }
 
         /** The transient fields of a session or client lead to resources that other threads share. */
         private boolean isResource(ClassModel type) {
-            return is(type, "java/lang/AutoCloseable") && !is(type, "java/util/Collection") && !is(type, "java/util/Map");
+            return is(type, "java/lang/AutoCloseable")
+                    && !is(type, "java/util/Collection")
+                    && !is(type, "java/util/Map");
         }
 
         private boolean is(ClassModel type, String supertype) {

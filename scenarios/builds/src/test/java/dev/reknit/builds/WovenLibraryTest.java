@@ -123,7 +123,8 @@ class WovenLibraryTest {
             assertJarsPrint("tea of 2, woven false");
             assertThat(project.resolve("target/classes/org")).doesNotExist();
         }
-        Path staged = Sandbox.STAGED.resolve("org/apache/commons/commons-collections4/4.5.0/commons-collections4-4.5.0.jar");
+        Path staged =
+                Sandbox.STAGED.resolve("org/apache/commons/commons-collections4/4.5.0/commons-collections4-4.5.0.jar");
         assertThat(staged).hasSameBinaryContentAs(Sandbox.LOCAL.resolve(Sandbox.STAGED.relativize(staged)));
     }
 
@@ -148,12 +149,15 @@ class WovenLibraryTest {
     }
 
     private void writeMaven(String version, String call, String setting) throws IOException {
-        Sandbox.write(project.resolve("pom.xml"), POM.formatted(Sandbox.VERSION, version, setting, System.getProperty("builds.springBoot"), JUNIT));
+        Sandbox.write(
+                project.resolve("pom.xml"),
+                POM.formatted(Sandbox.VERSION, version, setting, System.getProperty("builds.springBoot"), JUNIT));
         writeSources(call);
     }
 
     private void writeGradle(String version, String call, String setting) throws IOException {
-        Sandbox.write(project.resolve("build.gradle"), GRADLE.formatted(Sandbox.VERSION, LIBRARY, version, JUNIT, setting));
+        Sandbox.write(
+                project.resolve("build.gradle"), GRADLE.formatted(Sandbox.VERSION, LIBRARY, version, JUNIT, setting));
         writeSources(call);
     }
 

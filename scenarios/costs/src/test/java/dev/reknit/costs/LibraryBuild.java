@@ -27,7 +27,8 @@ import javax.tools.ToolProvider;
 /** The programs whose state is a library's object, compiled once and woven with or without their libraries. */
 final class LibraryBuild {
     /** The classes in {@code src/test/resources/libraries} that create, edit and show an object of a library. */
-    static final List<String> SUBJECTS = List.of("Quartz", "OrderBook", "Network", "Html", "Guava", "Commons", "Eclipse");
+    static final List<String> SUBJECTS =
+            List.of("Quartz", "OrderBook", "Network", "Html", "Guava", "Commons", "Eclipse");
 
     /** The programs that make one small change in each call. */
     static final List<String> WORKLOADS = List.of("Jobs", "Exchange", "Routes");
@@ -47,7 +48,8 @@ final class LibraryBuild {
 
     final Path unwoven;
     private final Path folder;
-    private final List<Path> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+    private final List<Path> jars = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .filter(each -> !each.isEmpty())
             .map(each -> Path.of(each).toAbsolutePath())
             .toList();
@@ -55,7 +57,8 @@ final class LibraryBuild {
     LibraryBuild(Path folder) throws IOException {
         this.folder = folder.toAbsolutePath();
         this.unwoven = Files.createDirectories(this.folder.resolve("unwoven"));
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath(unwoven), "-d", unwoven.toString()));
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-cp", classPath(unwoven), "-d", unwoven.toString()));
         FileTrees.list(RESOURCES.resolve("libraries")).values().stream()
                 .map(Path::toString)
                 .filter(each -> each.endsWith(".java"))
@@ -63,7 +66,8 @@ final class LibraryBuild {
         for (String each : List.of("Jobs", "Exchange", "library/Meter")) {
             arguments.add(RESOURCES.resolve("programs/" + each + ".java").toString());
         }
-        arguments.add(Files.writeString(folder.resolve("Roads.java"), blockOfGuide("java jgrapht")).toString());
+        arguments.add(Files.writeString(folder.resolve("Roads.java"), blockOfGuide("java jgrapht"))
+                .toString());
         for (String each : SUBJECTS) {
             arguments.add(writeFacade(each).toString());
         }
@@ -127,7 +131,8 @@ final class LibraryBuild {
         return new NamedLibrary(
                 name,
                 jars.stream()
-                        .filter(each -> each.toString().replace(File.separatorChar, '/').contains(place))
+                        .filter(each ->
+                                each.toString().replace(File.separatorChar, '/').contains(place))
                         .toList());
     }
 
@@ -170,7 +175,8 @@ final class LibraryBuild {
                 .start();
         try {
             if (!process.waitFor(20, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                throw new IllegalStateException("The program has failed: " + Files.readString(directory.resolve("log")));
+                throw new IllegalStateException(
+                        "The program has failed: " + Files.readString(directory.resolve("log")));
             }
         } finally {
             process.destroyForcibly();

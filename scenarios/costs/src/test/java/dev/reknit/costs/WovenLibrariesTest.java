@@ -52,8 +52,15 @@ class WovenLibrariesTest {
     void seededCallsOfWhichAThirdFail_stateIsRolledBack_andEphemeralAndStaticObjectsAreNot(Way way) throws Exception {
         List<String> lines = switch (way) {
             case BUILD -> build.runSubjects(build.classPath(woven), CALLS, SEED, false);
-            case JARS_FIRST -> build.runSubjects(build.classPath(Path.of("none")) + File.pathSeparator + woven, CALLS, SEED, false);
-            case AGENT -> build.runSubjects(build.classPath(build.unwoven), CALLS, SEED, false, "-javaagent:" + System.getProperty("reknit.costs.agent") + AGENT_OPTIONS);
+            case JARS_FIRST ->
+                build.runSubjects(build.classPath(Path.of("none")) + File.pathSeparator + woven, CALLS, SEED, false);
+            case AGENT ->
+                build.runSubjects(
+                        build.classPath(build.unwoven),
+                        CALLS,
+                        SEED,
+                        false,
+                        "-javaagent:" + System.getProperty("reknit.costs.agent") + AGENT_OPTIONS);
         };
 
         assertThat(lines).hasSize(CALLS * LibraryBuild.SUBJECTS.size()).hasSameSizeAs(twin);
@@ -61,12 +68,15 @@ class WovenLibrariesTest {
                 .forEach(subject -> IntStream.range(subject * CALLS, (subject + 1) * CALLS)
                         .filter(i -> !lines.get(i).equals(twin.get(i)))
                         .findFirst()
-                        .ifPresent(i -> softly.assertThat(lines.get(i)).as("seed %d", SEED).isEqualTo(twin.get(i)))));
+                        .ifPresent(i -> softly.assertThat(lines.get(i))
+                                .as("seed %d", SEED)
+                                .isEqualTo(twin.get(i)))));
     }
 
     @Test
     void programOfTheGuide_printsItsOutput() throws Exception {
-        assertThat(build.runGuide(woven)).contains(LibraryBuild.blockOfGuide("text").strip());
+        assertThat(build.runGuide(woven))
+                .contains(LibraryBuild.blockOfGuide("text").strip());
     }
 
     @Test

@@ -86,17 +86,23 @@ final class LibraryProject {
     Path compile(String head, String... sources) throws IOException {
         Path root = Files.createTempDirectory(folder, "sources");
         Path classes = Files.createDirectory(root.resolve("classes"));
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", join(dependencies()), "-d", classes.toString()));
+        List<String> arguments = new ArrayList<>(
+                List.of("-proc:none", "-nowarn", "-cp", join(dependencies()), "-d", classes.toString()));
         for (String each : sources) {
             MatchResult name = PUBLIC_CLASS.matcher(each).results().findFirst().orElseThrow();
-            arguments.add(Files.writeString(root.resolve(name.group(1) + ".java"), head + IMPORTS + each).toString());
+            arguments.add(Files.writeString(root.resolve(name.group(1) + ".java"), head + IMPORTS + each)
+                    .toString());
         }
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new))).isZero();
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
         return classes;
     }
 
     private List<Path> dependencies() {
-        return Stream.of(Stream.of(jar), otherJars.stream(), ClassFolder.LIBRARIES.stream().map(Path::of))
+        return Stream.of(
+                        Stream.of(jar),
+                        otherJars.stream(),
+                        ClassFolder.LIBRARIES.stream().map(Path::of))
                 .flatMap(each -> each)
                 .toList();
     }
@@ -109,7 +115,9 @@ final class LibraryProject {
                 new ProjectInputs(folder, unwoven, dependencies(), List.of(), true, options, List.of(libraries)));
         assertThat(woven.failures()).isEmpty();
         problems.clear();
-        woven.report().classes().forEach(type -> type.problems().forEach(each -> problems.add(each.severity() + " " + each.line())));
+        woven.report()
+                .classes()
+                .forEach(type -> type.problems().forEach(each -> problems.add(each.severity() + " " + each.line())));
         Map<String, byte[]> files = new TreeMap<>(FileTrees.classes(unwoven));
         files.putAll(woven.rewritten());
         files.putAll(woven.libraries());
@@ -132,7 +140,10 @@ final class LibraryProject {
     }
 
     List<String> runByAgent(String agentOptions, String... options) throws IOException, InterruptedException {
-        return run(List.of(unwoven), Stream.concat(Stream.of(agent(agentOptions)), Stream.of(options)).toArray(String[]::new));
+        return run(
+                List.of(unwoven),
+                Stream.concat(Stream.of(agent(agentOptions)), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     static String agent(String options) {
@@ -145,7 +156,8 @@ final class LibraryProject {
         Path err = folder.resolve("err.txt");
         Process process = ChildJvm.java()
                 .options(options)
-                .classPath(join(Stream.concat(first.stream(), dependencies().stream()).toList()))
+                .classPath(join(
+                        Stream.concat(first.stream(), dependencies().stream()).toList()))
                 .main("shop.Main", List.of())
                 .directory(folder.toFile())
                 .redirectOutput(out.toFile())

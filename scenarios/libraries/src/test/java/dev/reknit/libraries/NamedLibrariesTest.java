@@ -53,27 +53,43 @@ class NamedLibrariesTest {
                 protected Node parent;
                 final List<Node> children = new ArrayList<>();
                 private String text = "";
-                private transient int visits;
                 public Node add(Node child) { children.add(child); child.parent = this; return child; }
                 public Node child(int index) { return children.get(index); }
                 public void text(String now) { text = now; }
-                public void visit() { visits++; }
-                public int visits() { return visits; }
                 public void clearSiblings() { parent.children.clear(); parent = null; }
                 public String toString() { return text + (parent == null ? "^" : "") + children; }
             }""";
 
-    /** The transient field of its superclass is state only in this class. */
-    private static final String COUNTED = """
-            public class Counted extends Node {
-                private void writeObject(ObjectOutputStream out) throws IOException { out.writeInt(visits()); }
+    /** Default serialization omits the link, so a copy does too. */
+    private static final String LINKED = """
+            public class Linked implements Serializable {
+                private final List<Linked> children = new ArrayList<>();
+                private transient Linked parent;
+                public Linked add() { Linked child = new Linked(); child.parent = this; children.add(child); return child; }
+                public void removeFirst() { children.remove(0).parent = null; }
+                public boolean isConsistent() { return children.stream().allMatch(each -> each.parent == this); }
+            }""";
+
+    private static final String LINKS = """
+            public class Main {
+                private final Linked root = new Linked();
+                @Checkpointed void remove() { root.removeFirst(); }
+                public static void main(String[] arguments) {
+                    Main main = new Main();
+                    main.root.add();
+                    try {
+                        dev.reknit.testkit.Rollbacks.assertRollsBack(main::remove);
+                    } catch (AssertionError difference) {
+                        System.out.println(difference.getMessage());
+                    }
+                    System.out.println(main.root.isConsistent());
+                }
             }""";
 
     private static final String USES = """
             public class Main {
                 private final Bag state = new Bag();
                 private final Node tree = new Node();
-                private final Node counted = new Counted();
                 private final Node own = new Own();
                 private final Map<String, String> created = Bag.newMap();
                 private final List<Bag> list = new ArrayList<>(List.of(new Bag()));
@@ -112,8 +128,6 @@ class NamedLibrariesTest {
                     Node handle = tree.add(new Node()).add(new Node());
                     check("handle", () -> { handle.text("new"); handle.clearSiblings(); }, tree);
                     check("subclass", () -> { own.text("new"); ((Own) own).adopt(); }, own);
-                    check("visits", () -> { tree.visit(); counted.visit(); });
-                    System.out.println(tree.visits() + " " + counted.visits());
                     check("thread", () -> {
                         STATIC.add("c");
                         Thread other = new Thread(() -> STATIC.add("d"));
@@ -176,7 +190,7 @@ class NamedLibrariesTest {
     Path folder;
 
     private LibraryProject project(String application) throws IOException {
-        return new LibraryProject(folder, BAG, NODE, COUNTED).application(application);
+        return new LibraryProject(folder, BAG, NODE, LINKED).application(application);
     }
 
     @Test
@@ -184,7 +198,11 @@ class NamedLibrariesTest {
         LibraryProject project = project(USES);
 
         List<String> copied = project.run(Way.COPIED);
-        String version = project.log().lines().filter(each -> each.startsWith("UID")).findFirst().orElseThrow();
+        String version = project.log()
+                .lines()
+                .filter(each -> each.startsWith("UID"))
+                .findFirst()
+                .orElseThrow();
 
         assertThat(copied)
                 .containsExactly(
@@ -201,8 +219,6 @@ class NamedLibrariesTest {
                         "arguments [[x]/1/1]",
                         "handle [^[[[]]]]",
                         "subclass [^[]]",
-                        "visits []",
-                        "1 0",
                         "thread [[a, b, c, d]/4/4]",
                         "long [[a]/1/1, [y, b, c]/3/3]");
         for (Way way : List.of(Way.BUILD, Way.AGENT)) {
@@ -215,11 +231,22 @@ class NamedLibrariesTest {
     }
 
     @Test
+    void transientLinkThatACopyOmits_isFoundByTheTestkit_andRolledBackIfTheLibraryIsWoven() throws Exception {
+        LibraryProject project = project(LINKS);
+
+        assertThat(String.join("\n", project.run(Way.COPIED)))
+                .contains("Main.root.children[0].parent is null", "weave that library")
+                .endsWith("false");
+        assertThat(project.run(Way.BUILD)).containsExactly("true");
+    }
+
+    @Test
     void largeCopy_isLoggedWithTheRemedyForItsCause() throws Exception {
         LibraryProject project = project(LARGE.replace("TYPE", "Bag"));
 
         project.run(Way.COPIED);
-        assertThat(project.log()).contains("STATE_COPIED", "weave the dependency org.parts:parts", "library=org.parts.*");
+        assertThat(project.log())
+                .contains("STATE_COPIED", "weave the dependency org.parts:parts", "library=org.parts.*");
 
         project.run(Way.BUILD);
         assertThat(project.log()).doesNotContain("STATE_COPIED");
@@ -237,13 +264,16 @@ class NamedLibrariesTest {
 
         project.runByAgent("state=org.parts");
 
-        assertThat(project.log()).containsOnlyOnce("LIBRARY_WOVEN_AS_STATE").contains("org.parts.Bag", "option library");
+        assertThat(project.log())
+                .containsOnlyOnce("LIBRARY_WOVEN_AS_STATE")
+                .contains("org.parts.Bag", "option library");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"BUILD", "AGENT"})
     void durableStateThatDeclaresTheLibrary_leavesItUnwoven_andContinuesItsStore(Way way) throws Exception {
-        LibraryProject project = project(DURABLE.replace("TYPE", "Bag").replace("CREATE", "new Bag()").replace("CLASS", "Bag"));
+        LibraryProject project = project(
+                DURABLE.replace("TYPE", "Bag").replace("CREATE", "new Bag()").replace("CLASS", "Bag"));
 
         assertThat(project.run(Way.COPIED)).containsExactly("[a, b]/2/2");
         assertThat(project.run(way, "-Dexits=true")).containsExactly("[a, b, a, b]/4/4");
@@ -254,11 +284,17 @@ class NamedLibrariesTest {
 
     @Test
     void durableStateThatHidesAWovenObject_isRefused_andStoresNothing() throws Exception {
-        LibraryProject project = project(DURABLE.replace("TYPE", "Object").replace("CREATE", "new Bag()").replace("CLASS", "Bag"));
+        LibraryProject project = project(
+                DURABLE.replace("TYPE", "Object").replace("CREATE", "new Bag()").replace("CLASS", "Bag"));
 
-        assertThat(project.run(Way.BUILD)).singleElement().asString().contains("org.parts.Bag, which belongs to a woven library");
+        assertThat(project.run(Way.BUILD))
+                .singleElement()
+                .asString()
+                .contains("org.parts.Bag, which belongs to a woven library");
 
-        project.application(DURABLE.replace("TYPE", "Object").replace("CREATE", "new ArrayList<String>()").replace("CLASS", "List<String>"));
+        project.application(DURABLE.replace("TYPE", "Object")
+                .replace("CREATE", "new ArrayList<String>()")
+                .replace("CLASS", "List<String>"));
         assertThat(project.run(Way.BUILD)).containsExactly("[a, b]");
     }
 
@@ -284,7 +320,9 @@ class NamedLibrariesTest {
                     }
                 }""")));
         project.otherJars.add(other);
-        project.application(DURABLE.replace("TYPE", "org.other.Notes").replace("CREATE", "new org.other.Notes()").replace("CLASS", "org.other.Notes"));
+        project.application(DURABLE.replace("TYPE", "org.other.Notes")
+                .replace("CREATE", "new org.other.Notes()")
+                .replace("CLASS", "org.other.Notes"));
         List<Path> output = List.of(project.build(project.library()));
 
         assertThat(project.problems).noneMatch(each -> each.contains("is not woven"));
@@ -300,15 +338,20 @@ class NamedLibrariesTest {
             META-INF/services/java.security.Provider  | META-INF/A.SF | its jar is signed
             META-INF/versions/21/org/parts/More.class | META-INF/A.SF | its jar is signed
             """)
-    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String signature, String reason) throws Exception {
-        LibraryProject project = project(LARGE.replace("TYPE", "Bag")).addToJar(entry, "Manifest-Version: 1.0\nSealed: true\n");
+    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String signature, String reason)
+            throws Exception {
+        LibraryProject project =
+                project(LARGE.replace("TYPE", "Bag")).addToJar(entry, "Manifest-Version: 1.0\nSealed: true\n");
         if (signature != null) {
             project.addToJar(signature, "");
         }
 
         Path output = project.build(project.library());
 
-        assertThat(project.problems).singleElement().asString().contains("ERROR org.parts:parts: cannot be woven", reason, "agent's option library");
+        assertThat(project.problems)
+                .singleElement()
+                .asString()
+                .contains("ERROR org.parts:parts: cannot be woven", reason, "agent's option library");
         assertThat(output.resolve("org")).doesNotExist();
     }
 
@@ -316,7 +359,8 @@ class NamedLibrariesTest {
     void signedJar_isWoven_unlessAnotherJarHasOneOfItsPackages() throws Exception {
         LibraryProject project = project(LARGE.replace("TYPE", "Bag")).addToJar("META-INF/A.SF", "");
 
-        assertThat(project.build(project.library()).resolve("org/parts/Bag.class")).exists();
+        assertThat(project.build(project.library()).resolve("org/parts/Bag.class"))
+                .exists();
 
         project.otherJars.add(folder.resolve("other.jar"));
         LibraryProject.pack(project.otherJars.get(0), Map.of("org/parts/More.class", new byte[0]));

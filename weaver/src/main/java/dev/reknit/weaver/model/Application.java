@@ -91,7 +91,8 @@ public record Application(
 
     /** Returns whether a class is woven so that it logs its changes or can be saved, and not only for call policies. */
     public static boolean isWovenAsState(ClassModel type) {
-        return (type.field(Marks.COPIED).isPresent() || type.field(Marks.STATE).isPresent()) && !type.isOfNamedLibrary();
+        return (type.field(Marks.COPIED).isPresent() || type.field(Marks.STATE).isPresent())
+                && !type.isOfNamedLibrary();
     }
 
     /** Returns whether a class belongs to one of the libraries whose data types the runtime supports by name. */
@@ -100,6 +101,8 @@ public record Application(
     }
 
     private boolean isWoven(String type) {
-        return index.find(type).filter(each -> each.isWoven() && !each.isOfNamedLibrary()).isPresent();
+        return index.find(type)
+                .filter(each -> each.isWoven() && !each.isOfNamedLibrary())
+                .isPresent();
     }
 }

@@ -24,7 +24,12 @@ public record ProjectInputs(
 
     /** Creates the inputs of a build that weaves no library. */
     public ProjectInputs(
-            Path folder, Path resources, List<Path> classPath, List<Path> otherModules, boolean main, WeaveOptions options) {
+            Path folder,
+            Path resources,
+            List<Path> classPath,
+            List<Path> otherModules,
+            boolean main,
+            WeaveOptions options) {
         this(folder, resources, classPath, otherModules, main, options, List.of());
     }
 }

@@ -90,7 +90,9 @@ final class ProjectLibraries {
             if (files.values().stream().anyMatch(ProjectLibraries::isWoven)) {
                 woven.putAll(files);
             } else {
-                warn(library, "no checkpointed state of this module leads to it; declare a field with one of its types");
+                warn(
+                        library,
+                        "no checkpointed state of this module leads to it; declare a field with one of its types");
             }
         });
         return woven;
@@ -105,14 +107,15 @@ final class ProjectLibraries {
         for (Path each : library.jars()) {
             String refusal = read(each, found);
             if (refusal != null) {
-                problems.add(Problem.at(
-                        library.name(), Problem.Severity.ERROR, "cannot be woven, because " + refusal));
+                problems.add(Problem.at(library.name(), Problem.Severity.ERROR, "cannot be woven, because " + refusal));
                 return;
             }
         }
         String reason = LibraryWeaver.whyNotWoven(found.keySet(), decisions);
         if (library.jars().isEmpty()) {
-            warn(library.name(), "this module has no such dependency at run time; write groupId:artifactId of one whose scope is not provided or test");
+            warn(
+                    library.name(),
+                    "this module has no such dependency at run time; write groupId:artifactId of one whose scope is not provided or test");
         } else if (reason != null) {
             warn(library.name(), reason);
         } else {
@@ -123,7 +126,14 @@ final class ProjectLibraries {
 
     private void warn(String library, String reason) {
         problems.add(new Problem(
-                Problem.Severity.WARNING, library, "", "", null, null, "is not woven: " + reason, WeaveCode.LIBRARY_UNWOVEN));
+                Problem.Severity.WARNING,
+                library,
+                "",
+                "",
+                null,
+                null,
+                "is not woven: " + reason,
+                WeaveCode.LIBRARY_UNWOVEN));
     }
 
     /** Reads the classes of a jar by their internal names. Returns why it cannot be woven, or null. */
@@ -179,7 +189,11 @@ final class ProjectLibraries {
 
     private boolean sharesPackages(Set<String> names) {
         Set<String> packages = names.stream().map(ProjectLibraries::packageOf).collect(Collectors.toSet());
-        return classPath.filesOfJars(named).anyMatch(each -> each.endsWith(".class") && !each.endsWith(ModuleDeclaration.FILE) && packages.contains(packageOf(each)));
+        return classPath
+                .filesOfJars(named)
+                .anyMatch(each -> each.endsWith(".class")
+                        && !each.endsWith(ModuleDeclaration.FILE)
+                        && packages.contains(packageOf(each)));
     }
 
     private static String packageOf(String path) {
@@ -201,9 +215,11 @@ final class ProjectLibraries {
         Deque<CodeUses.Use> pending = new ArrayDeque<>();
         for (String name : decisions.stateTypes()) {
             if (own.containsKey(name + ".class")) {
-                index.find(name).ifPresent(type -> type.methods().stream()
-                        .filter(each -> !each.name().equals("<clinit>"))
-                        .forEach(each -> pending.add(new CodeUses.Use(false, name, each.name(), each.descriptor()))));
+                index.find(name)
+                        .ifPresent(type -> type.methods().stream()
+                                .filter(each -> !each.name().equals("<clinit>"))
+                                .forEach(each ->
+                                        pending.add(new CodeUses.Use(false, name, each.name(), each.descriptor()))));
             }
         }
         Set<CodeUses.Use> seen = new HashSet<>();

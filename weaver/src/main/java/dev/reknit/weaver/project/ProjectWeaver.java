@@ -99,7 +99,15 @@ public final class ProjectWeaver {
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
         String olderRuntime = !wovenClasses.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
         return new WovenProject(
-                rewritten, libraryClasses, wovenClasses.keySet(), needed, available, olderRuntime, module, report, failures);
+                rewritten,
+                libraryClasses,
+                wovenClasses.keySet(),
+                needed,
+                available,
+                olderRuntime,
+                module,
+                report,
+                failures);
     }
 
     /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */
@@ -164,7 +172,8 @@ public final class ProjectWeaver {
         List<Problem> problems = new ArrayList<>(configuration.problems());
         problems.addAll(configuration.settings().unmatched(index));
         problems.addAll(rules.problems());
-        if ((inputs.options().state() || !inputs.libraries().isEmpty()) && !inputs.options().tracking()) {
+        if ((inputs.options().state() || !inputs.libraries().isEmpty())
+                && !inputs.options().tracking()) {
             problems.add(Problem.at(
                     inputs.options().state() ? "state" : "libraries",
                     Problem.Severity.ERROR,

@@ -93,7 +93,8 @@ final class Barriers extends Operands {
         this.touchRules = escapes.touches();
         this.openFields = openFields;
         this.body = body;
-        this.emit = new BarrierEmitter(next, body.log(), body.locals(), openFields.index().weavesLibrary());
+        this.emit = new BarrierEmitter(
+                next, body.log(), body.locals(), openFields.index().weavesLibrary());
         this.construction = new Construction(body.isConstructor());
     }
 
@@ -217,7 +218,9 @@ final class Barriers extends Operands {
             emit.beforeUnloggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterUnloggedRead();
-        } else if ((isLoggedAndMayHoldUntracked(owner, name, descriptor) || isReferenceOfLibrary(owner, name, descriptor)) && !isNew(operand(0))) {
+        } else if ((isLoggedAndMayHoldUntracked(owner, name, descriptor)
+                        || isReferenceOfLibrary(owner, name, descriptor))
+                && !isNew(operand(0))) {
             emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterLoggedRead();

@@ -261,7 +261,8 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Returns the visitor that replaces new JDK collections, followed by the one that handles {@code clone()}. */
     private Creations creations(MethodVisitor next, boolean isConstructor) {
-        return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor).ofLibrary(index.weavesLibrary());
+        return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor)
+                .ofLibrary(index.weavesLibrary());
     }
 
     private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {

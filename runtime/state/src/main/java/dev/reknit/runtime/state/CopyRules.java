@@ -36,7 +36,6 @@ public final class CopyRules {
         protected Boolean computeValue(Class<?> type) {
             if (Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type)) {
                 hasWovenLibraries = true; // Deserialization runs no constructor.
-                return hasUnloggedField(type);
             }
             return !TrackedCollection.class.isAssignableFrom(type) && !isTracked(type) && !isShared(type);
         }
@@ -103,22 +102,6 @@ public final class CopyRules {
             }
         }
         return each != null && CapturableTypes.holdsNothing(each.getName());
-    }
-
-    /** Like {@link #isTracked}, negated, for a library. Its transient fields may be state in only some subclasses. */
-    private static boolean hasUnloggedField(Class<?> type) {
-        for (Class<?> each = type; !TypeRules.isJdk(each); each = each.getSuperclass()) {
-            if (!TrackedFields.of(each).woven()) {
-                return true;
-            }
-            for (Field field : each.getDeclaredFields()) {
-                if (FollowedFields.isStateOf(type, field)
-                        && !TrackedFields.of(each).logs(field, /* hasUnwovenSubclass= */ false)) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     private static boolean isShared(Class<?> type) {

@@ -163,7 +163,9 @@ public abstract class Keeper {
         while (true) {
             long count = LAST.incrementAndGet();
             long candidate = count & KEEPERS;
-            if (candidate != 0 && candidate != KEEPERS && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
+            if (candidate != 0
+                    && candidate != KEEPERS
+                    && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
                 return count;
             }
         }

@@ -77,7 +77,9 @@ final class LibraryParts {
     /** A copy of the unwoven library would skip a transient resource, and would not see the stream of a new parser. */
     private boolean isLeftOut(Object holder, Object value) {
         boolean isRefused = CapturableTypes.isRefused(value.getClass());
-        return (isRefused && holder instanceof Marked marked && log.births.isBornSince(log.scopeEpoch(), marked.reknit$birth()))
+        return (isRefused
+                        && holder instanceof Marked marked
+                        && log.births.isBornSince(log.scopeEpoch(), marked.reknit$birth()))
                 || ((isRefused || Libraries.isResource(value)) && Libraries.holdsInTransientField(holder, value));
     }
 
@@ -154,9 +156,13 @@ final class LibraryParts {
         for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) {
             Object changed = entry.target();
             if (changed instanceof GraphSnapshot copy) {
-                Object root = copy.unsaved().isEmpty() || copy.root() != null ? copy.root() : copy.unsaved().get(0).object();
+                Object root = copy.unsaved().isEmpty() || copy.root() != null
+                        ? copy.root()
+                        : copy.unsaved().get(0).object();
                 if (root != null && isOfLibrary(root) && !read.contains(root)) {
-                    copy.contents().stream().filter(each -> !each.isUnchanged()).forEach(each -> doubtful.add(each.object()));
+                    copy.contents().stream()
+                            .filter(each -> !each.isUnchanged())
+                            .forEach(each -> doubtful.add(each.object()));
                     copy.unsaved().forEach(each -> doubtful.add(each.object()));
                 }
             } else if (changed != null && isOfLibrary(changed)) {

@@ -61,7 +61,8 @@ final class StateSearch {
             if (isOfEntry(next)) {
                 addFields(next);
             } else if (!CarriedObjects.forEachReferenced(next, this::add)) {
-                throw new IllegalStateException("cannot read a " + next.getClass().getName());
+                throw new IllegalStateException(
+                        "cannot read a " + next.getClass().getName());
             }
         }
     }

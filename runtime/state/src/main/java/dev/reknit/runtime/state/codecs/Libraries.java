@@ -190,7 +190,8 @@ public final class Libraries {
 
         @Override
         public boolean writesContents() {
-            return Libraries.writesContents(type);
+            // A woven library's class logs all its transient fields, whatever the class of the object is.
+            return Libraries.writesContents(type) || isWovenLibrary(field.getDeclaringClass());
         }
 
         @Override
@@ -219,10 +220,10 @@ public final class Libraries {
     /** Returns whether a transient field of an object refers to a value. */
     public static boolean holdsInTransientField(Object holder, Object value) {
         return Stream.<Class<?>>iterate(holder.getClass(), Objects::nonNull, Class::getSuperclass)
-                        .flatMap(Libraries::declaredFields)
-                        .anyMatch(each -> DeclaredField.role(each) == FieldRole.TRANSIENT
-                                && each.trySetAccessible()
-                                && valueOf(each, holder) == value);
+                .flatMap(Libraries::declaredFields)
+                .anyMatch(each -> DeclaredField.role(each) == FieldRole.TRANSIENT
+                        && each.trySetAccessible()
+                        && valueOf(each, holder) == value);
     }
 
     /**

@@ -101,6 +101,7 @@ final class CopyCause {
                 .filter(Matcher::matches)
                 .map(each -> each.group(1) + ":" + each.group(2))
                 .toList();
-        return "the dependency " + (names.size() == 1 ? names.get(0) : "in " + jar.getName());
+        return "the dependency "
+                + (names.size() == 1 ? names.get(0) : "in " + jar.getName() + " (by its groupId:artifactId)");
     }
 }

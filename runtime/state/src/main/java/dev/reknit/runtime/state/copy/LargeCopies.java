@@ -2,8 +2,8 @@ package dev.reknit.runtime.state.copy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.runtime.internal.CopyRemedies;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.CopyRemedies;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.wrappers.TrackedDelegate;

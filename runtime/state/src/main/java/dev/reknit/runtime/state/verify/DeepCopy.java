@@ -305,6 +305,10 @@ public final class DeepCopy {
             if (!isTransient || mayHoldContents(each, node, isForeign)) {
                 CopyNode value = nodeOf(valueOf(each, object));
                 node.fields.add(new Member(each.getName(), Modifier.isFinal(each.getModifiers()), isTransient, value));
+            } else if (isStrict && isForeign && !each.getType().isPrimitive()) {
+                // A link to an object that the copy has already reached, such as to a parent, is no cache.
+                Object target = valueOf(each, object);
+                node.addMutableField(each.getName(), nodeOf(nodes.containsKey(target) ? target : null));
             }
         }
         if (!layout.transients.isEmpty()) {
