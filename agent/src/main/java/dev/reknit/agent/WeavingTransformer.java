@@ -146,7 +146,8 @@ final class WeavingTransformer implements ClassFileTransformer {
                     loader,
                     name,
                     WeaveCode.LIBRARY_UNWOVEN,
-                    "its library is not woven: that needs tracking, an agent that starts with the program, and a class loader that delegates dev.reknit to its parent");
+                    "its library is not woven: that needs tracking, an agent that starts with the program, and"
+                            + " a class loader that delegates dev.reknit to its parent");
             return null;
         }
         modules.connect(module);
@@ -215,7 +216,9 @@ final class WeavingTransformer implements ClassFileTransformer {
                     loader,
                     name,
                     WeaveCode.LIBRARY_WOVEN_AS_STATE,
-                    "the option state selects it, so its transient fields are not rolled back, and a library may keep its data there; if its jar is a library, select it with the option library instead, or with none if it is in durable state");
+                    "the option state selects it, so its transient fields are not rolled back, and a library may"
+                            + " keep its data there; if its jar is a library, remove it from state, and select it with"
+                            + " the option library unless it is in durable state");
         }
         return weaving.classFile();
     }

@@ -9,7 +9,8 @@ import org.codehaus.plexus.util.xml.Xpp3Dom;
 
 /**
  * Binds the goal {@code weave} in each project that declares the plugin with {@code <extensions>true</extensions>},
- * unless the project binds that goal itself. If the project names libraries, it also binds {@code prepare}. Maven finds this class in {@code META-INF/plexus/components.xml}.
+ * unless the project binds that goal itself. If the project names libraries, it also binds {@code prepare}. Maven
+ * finds this class in {@code META-INF/plexus/components.xml}.
  */
 public final class DefaultExecutions extends AbstractMavenLifecycleParticipant {
     private static final String GOAL = "weave";

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -86,7 +87,8 @@ final class ProjectLibraries {
         LibraryWeaver weaver = new LibraryWeaver(classes, others, tracked, index, /* java= */ 0);
         namesByLibrary.forEach((library, names) -> {
             Map<String, byte[]> files = new HashMap<>();
-            names.forEach(each -> files.put(each + ".class", weaver.weave(each, classes.get(each))));
+            names.forEach(
+                    each -> files.put(each + ".class", weaver.weave(each, Objects.requireNonNull(classes.get(each)))));
             if (files.values().stream().anyMatch(ProjectLibraries::isWoven)) {
                 woven.putAll(files);
             } else {
@@ -115,7 +117,8 @@ final class ProjectLibraries {
         if (library.jars().isEmpty()) {
             warn(
                     library.name(),
-                    "this module has no such dependency at run time; write groupId:artifactId of one whose scope is not provided or test");
+                    "this module has no such dependency at run time; write groupId:artifactId of one whose scope is"
+                            + " not provided or test");
         } else if (reason != null) {
             warn(library.name(), reason);
         } else {

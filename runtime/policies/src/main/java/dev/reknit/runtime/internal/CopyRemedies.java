@@ -7,10 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class CopyRemedies {
     /** The remedy if the cause of a copy is not known. */
     public static final String GENERAL =
-            "use a JDK collection such as HashMap or ArrayList, created with new in a woven"
-                    + " class, with immutable keys, or else with keys and values that are all tracked; if the state is saved,"
-                    + " move the old value to a new field. For the classes of another module, set state = true for the plugin"
-                    + " there";
+            "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with immutable keys,"
+                    + " or else with keys and values that are all tracked; if the state is saved, move the old value to"
+                    + " a new field. For the classes of another module, set state = true for the plugin there";
 
     /** The publisher limits the number of events. */
     private static final Map<String, String> BY_PLACE = new ConcurrentHashMap<>();

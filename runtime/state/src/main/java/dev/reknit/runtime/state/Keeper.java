@@ -158,7 +158,7 @@ public abstract class Keeper {
         salt = Long.reverse(wraparounds) >>> (Long.SIZE - NUMBER_BITS); // Fills the highest bits of a number first.
     }
 
-    /** Registers this keeper under the next id that is neither reserved nor in use, and returns the count that yields it. */
+    /** Registers this keeper under the next free id, and returns the count that yields it. */
     private long register() {
         while (true) {
             long count = LAST.incrementAndGet();

@@ -98,7 +98,7 @@ final class LibraryParts {
         reads[readsEnd++] = target;
     }
 
-    /** Called before a library logs an array. If the application has logged it before, it is rolled back in any case. */
+    /** Called before a library logs an array. One that the application has logged is always rolled back. */
     void writing(@Nullable Object array) {
         if (array != lastArray && array != null && !log.arrays().isLogged(array)) {
             unmarked.add(array);

@@ -107,8 +107,8 @@ final class RollbackTrial {
                     plan.site() + " is not rolled back: " + found.path() + " is " + found.actual()
                             + " after the rollback, but was " + found.expected() + " before the call. If no other code"
                             + " uses this state during the call, annotate the class with @OwnsState. If the agent's"
-                            + " option state selects a library, use the option library instead. For a library's transient field, weave"
-                            + " that library. If the field is not state,"
+                            + " option state selects a library, use the option library instead. For a library's"
+                            + " transient field, weave that library. If the field is not state,"
                             + " mark it @Ephemeral",
                     cause);
         }
