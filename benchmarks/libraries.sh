@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the CPU time and allocation of a small change among 10,000 entries of three libraries: unwoven, copied, woven,
-# and woven with a rollback. Takes about five minutes.
+# and woven with a rollback. Takes about two minutes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -155,7 +155,8 @@ final class LibraryBuild {
     List<CostBuild.Cost> measure(Path classes, List<String> programs, int size, int millis)
             throws IOException, InterruptedException {
         List<Object> arguments = new ArrayList<>(List.of(millis));
-        programs.forEach(each -> arguments.addAll(List.of(each, size, 1)));
+        int items = millis == 0 ? 1 : 40; // Makes the first rounds short, since a call that copies is slow.
+        programs.forEach(each -> arguments.addAll(List.of(each, size, items)));
         ProcessBuilder meter = ChildJvm.java()
                 .shortLived(false)
                 .options("-XX:+UseSerialGC", millis == 0 ? "-XX:TieredStopAtLevel=1" : "-Xbatch", "-Xms512m")
@@ -163,7 +164,7 @@ final class LibraryBuild {
                 .main("org.library.Meter", arguments);
         return run(meter, "costs").stream()
                 .map(each -> each.split(" ", -1))
-                .map(each -> new CostBuild.Cost(Double.parseDouble(each[0]), Double.parseDouble(each[1])))
+                .map(each -> new CostBuild.Cost(items * Double.parseDouble(each[0]), items * Double.parseDouble(each[1])))
                 .toList();
     }
 

@@ -9,7 +9,7 @@ import java.util.Locale;
 /** Prints the cost of a small change among 10,000 entries of a library, for {@code benchmarks/libraries.sh}. */
 final class LibraryTable {
     private static final int SIZE = 10_000;
-    private static final int MILLIS = 2_000;
+    private static final int MILLIS = 3_000;
 
     private LibraryTable() {}
 
