@@ -19,8 +19,10 @@ class FieldRolesTest {
             "verification shares no logic", "DeepCopy CopyComparison",
             "a copy remembers the decision", "Capture FieldsCodec",
             "Java serialization has its own rules", "SerialClass SerialVersion",
+            "a serialized form may restore transient fields", "CollectionSubclassSerializer TypeVerdicts",
             "the allowlist is wider than the state", "DeclaredTypes",
             "generated fields", "ClassRewriter MarkMembers Members",
+            "a named library keeps its data in transient fields", "LibraryWeaver",
             "the choice of classes to weave", "Application LibraryClasses UnwovenClasses",
             "initializers and replay also serve ephemeral fields", "TransientInitializers TransientFills");
 

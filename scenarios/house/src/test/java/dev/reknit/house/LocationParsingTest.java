@@ -29,9 +29,12 @@ class LocationParsingTest {
             AttachCommand Path.of Startup.class
             ClassScan new File each
             ClassScan new File location.toURI
+            LoadedLibraries Path.of new
+            LoadedLibraries new URI Origin.in
             MissingWeaving Path.of URI.create
             Place new File directory
             Place new File new
+            PrepareMojo Path.of project.getBuild
             ReknitAgent new File source.getLocation
             ApplicationClasses Path.of jar.getJarFileURL
             RenamedClasses Path.of URI.create

@@ -28,7 +28,7 @@ public record Descriptor(
     public static final String CONSTRUCTOR_VALUE = "dev.reknit.runtime.encoding.ConstructorValues";
 
     /** The stored name of a constant that {@code reknit/constants} declares. */
-    public static final String DECLARED_CONSTANT = "dev.reknit.runtime.encoding.DeclaredConstant";
+    public static final String DECLARED_CONSTANT = "dev.reknit.runtime.encoding.types.DeclaredConstants";
 
     public Descriptor(Kind kind, List<Shape> levels, Contents contents, int version, List<String> constants) {
         this(kind, levels, contents, version, constants, inOrder(levels));
