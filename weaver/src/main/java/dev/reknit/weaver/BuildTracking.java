@@ -69,11 +69,6 @@ final class BuildTracking implements TrackingDecisions.Scope {
             public Origin origin(String name) {
                 return names.contains(name) ? Origin.OWN : Origin.DEPENDENCY;
             }
-
-            @Override
-            public boolean keepsWovenCallers() {
-                return true;
-            }
         });
         this.decisions = new TrackingDecisions(index, this);
         this.weaver = Weaver.standard().with(decisions);

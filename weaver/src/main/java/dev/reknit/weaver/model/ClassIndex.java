@@ -85,11 +85,6 @@ public final class ClassIndex {
         default boolean selectsByPackage() {
             return false;
         }
-
-        /** Returns whether an incremental build may keep a woven class although a class that it calls has changed. */
-        default boolean keepsWovenCallers() {
-            return false;
-        }
     }
 
     /** The class files that a class loader can see. */
@@ -226,14 +221,6 @@ public final class ClassIndex {
             origins.put(name, found);
         }
         return found;
-    }
-
-    /** Returns whether a class is woven again whenever another one changes, because both have the same origin. */
-    boolean isWovenTogether(String caller, String callee) {
-        return !files.keepsWovenCallers()
-                && !RawClassFile.isPlatform(callee)
-                && !origin(callee).isOutOfReach()
-                && origin(callee).equals(origin(caller));
     }
 
     private Origin findOrigin(String name) {

@@ -13,10 +13,10 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Finds the methods that certainly write nothing when one class calls them. Such a method cannot be overridden, has no
+ * Finds the methods of a named library that certainly write nothing. Such a method cannot be overridden, has no
  * {@link Effects}, and calls only methods of the same kind. Not thread-safe.
  *
- * <p>Only methods of the caller's own build, jar or folder count, since any other may be replaced by a version that
+ * <p>Only methods of the libraries that are woven together count, since any other may be replaced by a version that
  * writes while the caller stays as it was woven.
  */
 public final class ReadingMethods {
@@ -29,13 +29,11 @@ public final class ReadingMethods {
             "compareTo(Ljava/lang/Enum;)I");
 
     private final ClassIndex index;
-    private final String caller;
     private final Map<Use, Boolean> known = new HashMap<>();
 
-    /** Creates the search for the class with an internal name. */
-    public ReadingMethods(ClassIndex index, String caller) {
+    /** Creates the search, given an index that {@linkplain ClassIndex#weavesLibrary weaves a library}. */
+    public ReadingMethods(ClassIndex index) {
         this.index = index;
-        this.caller = caller;
     }
 
     /** Returns whether a call only reads. */
@@ -94,7 +92,7 @@ public final class ReadingMethods {
         }
         int notOverridable = Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL;
         return ((method.access() & notOverridable) != 0 || (type.access() & Opcodes.ACC_FINAL) != 0)
-                && index.isWovenTogether(caller, type.name())
+                && index.origin(type.name()).equals(Origin.OWN)
                 && !index.passesOnAnnotations(type.name());
     }
 

@@ -71,8 +71,10 @@ final class TouchRules {
     private final TrackedNest nest;
     private final ClassIndex index;
     private final Escapes escapes;
-    private final ReadingMethods reading;
     private final boolean enabled;
+
+    /** Null unless the class belongs to a named library. */
+    private final @Nullable ReadingMethods reading;
 
     /** The barrier of an operand. */
     enum Barrier {
@@ -105,7 +107,7 @@ final class TouchRules {
         this.nest = nest;
         this.index = index;
         this.escapes = escapes;
-        this.reading = new ReadingMethods(index, type.name());
+        this.reading = index.weavesLibrary() ? new ReadingMethods(index) : null;
         this.enabled = !nest.saved().isEmpty() || hasAtomicMethod();
     }
 
@@ -203,21 +205,25 @@ final class TouchRules {
     /**
      * Returns whether a call only reads, and so can omit its use barriers. Its arguments and result must be values: the
      * barriers also note the routes to mutable objects, by which a rollback recognizes later writes as the call's own.
+     * The fields of the callee are such routes too, so only a named library omits barriers. It has none when unwoven.
      */
     boolean onlyReads(String owner, String name, String descriptor) {
+        if (reading == null) {
+            return false;
+        }
         for (Type each : Type.getArgumentTypes(descriptor)) {
-            if (!isValueOrEnum(each)) {
+            if (!isValueOrEnum(each, reading)) {
                 return false;
             }
         }
         Type result = Type.getReturnType(descriptor);
         return !owner.startsWith("java/")
                 && result.getSort() != Type.VOID
-                && isValueOrEnum(result)
+                && isValueOrEnum(result, reading)
                 && reading.includes(new Use(/* isField= */ false, owner, name, descriptor));
     }
 
-    private boolean isValueOrEnum(Type of) {
+    private static boolean isValueOrEnum(Type of, ReadingMethods reading) {
         return of.getSort() < Type.ARRAY
                 || (of.getSort() == Type.OBJECT && (Escapes.isValue(of) || reading.isEnum(of.getInternalName())));
     }

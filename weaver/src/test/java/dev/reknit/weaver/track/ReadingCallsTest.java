@@ -1,15 +1,21 @@
 package dev.reknit.weaver.track;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.reknit.weaver.LibraryWeaver;
+import dev.reknit.weaver.model.ClassIndex;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.junit.jupiter.api.Test;
 
-/** A call gets no use barrier if it certainly only reads, and exchanges only values. */
+/** In a named library, a call gets no use barrier if it certainly only reads, and exchanges only values. */
 class ReadingCallsTest {
     private static final String SIDE = """
             package game;
@@ -53,7 +59,6 @@ class ReadingCallsTest {
             public class Game {
                 private int turn;
 
-                @dev.reknit.Checkpointed
                 void play(Rules rules, Side side) throws Exception {
                     turn = side.ordinal() + side.opposite().name().length();
                     Rules.arithmetic(1); Rules.recursive(1); rules.finalGetter();
@@ -64,13 +69,15 @@ class ReadingCallsTest {
                 }
             }""";
 
+    private static final List<String> ALL = List.of("game/Game", "game/Side", "game/Rules", "game/Deep");
+
     private static String deep(String result) {
         return "package game; class Deep { static int calls; static int value(int n) { return " + result + "; } }";
     }
 
     @Test
     void onlyCallsThatMayWrite_areAnnounced() {
-        assertThat(announced(Build.of(SIDE, RULES, GAME, deep("n")).weave()))
+        assertThat(announced(wovenAsLibrary(Build.of(SIDE, RULES, GAME, deep("n")), ALL)))
                 .contains(
                         "overridable",
                         "writesField",
@@ -92,11 +99,75 @@ class ReadingCallsTest {
     void indirectCalleeThatBecomesAWriter_bringsTheBarrierBack() {
         Build changed = Build.of(SIDE, RULES, GAME, deep("n")).compile(deep("calls++"));
 
-        assertThat(announced(changed.weave())).contains("arithmetic").doesNotContain("recursive");
+        assertThat(announced(wovenAsLibrary(changed, ALL)))
+                .contains("arithmetic")
+                .doesNotContain("recursive");
     }
 
-    /** Returns the methods whose calls in the game follow a use barrier. */
-    private static Set<String> announced(Build build) {
+    @Test
+    void calleeOutsideTheLibrary_mayBeReplacedByAWriter() {
+        Build build = Build.of(SIDE, RULES, GAME, deep("n"));
+
+        assertThat(announced(wovenAsLibrary(build, List.of("game/Game", "game/Side", "game/Rules"))))
+                .contains("arithmetic")
+                .doesNotContain("recursive");
+    }
+
+    @Test
+    void application_announcesCallsThatOnlyRead() {
+        String game = GAME.replace("void play", "@dev.reknit.Checkpointed void play");
+
+        assertThat(announced(Build.of(SIDE, RULES, game, deep("n")).weave().classFile("game/Game")))
+                .contains("ordinal", "opposite", "name", "arithmetic", "recursive", "finalGetter");
+    }
+
+    @Test
+    void application_rollsBackAWriteToWhichOnlyAReadingCallLeads() throws ReflectiveOperationException {
+        Build build = Build.of("""
+                package shop;
+                final class Ids {
+                    static final java.util.concurrent.atomic.AtomicInteger NEXT =
+                            new java.util.concurrent.atomic.AtomicInteger();
+                    static int limit = 100;
+                    static int limit() { return limit; }
+                }""", """
+                package shop;
+                final class Invoices {
+                    static String number() { return "I" + Ids.NEXT.incrementAndGet(); }
+                }""", """
+                package shop;
+                public class Billing implements Runnable {
+                    private final java.util.concurrent.atomic.AtomicInteger issued = Ids.NEXT;
+                    private String last = "";
+
+                    @dev.reknit.Checkpointed
+                    void issue() {
+                        if (issued.get() < Ids.limit()) last = Invoices.number();
+                        throw new IllegalStateException();
+                    }
+
+                    public void run() { issue(); }
+
+                    public String toString() { return issued + " issued"; }
+                }""");
+        Runnable billing = build.weave().create("shop.Billing");
+
+        assertThatIllegalStateException().isThrownBy(billing::run).withNoCause();
+        assertThat(billing).hasToString("0 issued");
+    }
+
+    /** Returns the class file of the game, woven as part of a library with the given classes. */
+    private static byte[] wovenAsLibrary(Build build, List<String> names) {
+        Map<String, byte[]> classes = new TreeMap<>();
+        names.forEach(each -> classes.put(each, build.classFile(each)));
+        ClassIndex others = ClassIndex.of(Build.class.getClassLoader());
+        ClassIndex index = new ClassIndex(name -> ALL.contains(name) ? build.classFile(name) : others.read(name));
+        return new LibraryWeaver(classes, List.of(), List.of("game/Game"), index, /* java= */ 0)
+                .weave("game/Game", build.classFile("game/Game"));
+    }
+
+    /** Returns the methods whose calls in a class follow a use barrier. */
+    private static Set<String> announced(byte[] classFile) {
         Set<String> found = new TreeSet<>();
         MethodVisitor calls = new MethodVisitor(OpenedClassReader.ASM_API) {
             private boolean isAnnounced;
@@ -116,7 +187,7 @@ class ReadingCallsTest {
                 return calls;
             }
         };
-        OpenedClassReader.of(build.classFile("game/Game")).accept(methods, 0);
+        OpenedClassReader.of(classFile).accept(methods, 0);
         return found;
     }
 }
