@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -67,7 +68,7 @@ final class CopyCause {
     }
 
     /** Returns null unless the class comes from a jar, or from a named library. */
-    private static @Nullable String ofLibrary(Class<?> type) {
+    static @Nullable String ofLibrary(Class<?> type) {
         if (Libraries.isNamed(type)) {
             return "its library is named, but " + type.getName() + " does not log all its changes; declare the field"
                     + " with that type. If it has public fields or extends a JDK collection, it is always copied";
@@ -78,30 +79,38 @@ final class CopyCause {
                     ? List.of()
                     : Collections.list(loader.getResources(type.getName().replace('.', '/') + ".class"));
             for (URL each : files) {
-                try (InputStream in = each.openStream()) {
+                try (InputStream in = connect(each).getInputStream()) {
                     if (new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains(Libraries.NAMED_MARKER)) {
                         return "the unwoven " + type.getName() + " precedes " + each
                                 + " on the class path; put the build's output before the library's jar";
                     }
                 }
             }
-            return !files.isEmpty() && files.get(0).openConnection() instanceof JarURLConnection jar
-                    ? "weave " + dependency(jar.getJarFile()) + ": add it to the plugin's libraries, or use the agent"
+            return !files.isEmpty() && connect(files.get(0)) instanceof JarURLConnection jar
+                    ? "weave " + dependency(jar) + ": add it to the plugin's libraries, or use the agent"
                             + " option library=" + type.getPackageName() + ".*. That is not possible for durable state"
                     : null;
-        } catch (IOException unreadable) {
-            return null;
+        } catch (IOException | RuntimeException unreadable) {
+            return null; // The call must not fail for the sake of a warning.
         }
     }
 
+    private static URLConnection connect(URL file) throws IOException {
+        URLConnection connection = file.openConnection();
+        connection.setUseCaches(false); // The cache would keep a jar open.
+        return connection;
+    }
+
     /** Names a jar by its Maven coordinates, or else by its file. */
-    private static String dependency(JarFile jar) {
-        List<String> names = jar.stream()
-                .map(each -> POM.matcher(each.getName()))
-                .filter(Matcher::matches)
-                .map(each -> each.group(1) + ":" + each.group(2))
-                .toList();
-        return "the dependency "
-                + (names.size() == 1 ? names.get(0) : "in " + jar.getName() + " (by its groupId:artifactId)");
+    private static String dependency(JarURLConnection connection) throws IOException {
+        try (JarFile jar = connection.getJarFile()) {
+            List<String> names = jar.stream()
+                    .map(each -> POM.matcher(each.getName()))
+                    .filter(Matcher::matches)
+                    .map(each -> each.group(1) + ":" + each.group(2))
+                    .toList();
+            return "the dependency "
+                    + (names.size() == 1 ? names.get(0) : "in " + jar.getName() + " (by its groupId:artifactId)");
+        }
     }
 }
