@@ -55,7 +55,8 @@ final class LibraryParts {
 
     /** Notes an object that the application's code has read, or that a tracked collection returns. */
     void read(@Nullable Object holder, Object value, boolean isCopied) {
-        if (holder != null && (holder instanceof Object[] ? unmarked.contains(holder) : CopyRules.isOfWovenLibrary(holder))) {
+        if (holder != null
+                && (holder instanceof Object[] ? unmarked.contains(holder) : CopyRules.isOfWovenLibrary(holder))) {
             noteRead(holder, value, isCopied);
         } else if (value != lastRoot && (isCopied || CopyRules.isOfWovenLibrary(value))) {
             roots.add(value);
