@@ -78,7 +78,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                     task.setDescription("Weaves the " + sources.getName() + " classes.");
                     task.getSettings().set(settings);
                     task.getCompiledClasses().from(compiled);
-                    configureInputs(project, sources, task);
+                    configureInputs(project, sources, settings, task);
                     DirectoryProperty build = project.getLayout().getBuildDirectory();
                     task.getDestinationDirectory().convention(build.dir("classes/reknit/" + sources.getName()));
                     task.getTextReport().convention(build.file("reports/reknit/" + sources.getName() + ".txt"));
@@ -89,7 +89,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
         return weave;
     }
 
-    private static void configureInputs(Project project, SourceSet sources, WeaveTask task) {
+    private static void configureInputs(Project project, SourceSet sources, WeaveSettings settings, WeaveTask task) {
         Configuration runtime = project.getConfigurations().getByName(sources.getRuntimeClasspathConfigurationName());
         // The runtime class path comes first, because on the compile class path other projects offer their classes
         // without resources.
@@ -98,12 +98,14 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                 .from(runtime.getIncoming()
                         .artifactView(view -> view.componentFilter(id -> id instanceof ProjectComponentIdentifier))
                         .getFiles());
-        task.getDependencies()
-                .set(runtime.getIncoming()
-                        .artifactView(view -> view.componentFilter(id -> id instanceof ModuleComponentIdentifier))
-                        .getArtifacts()
-                        .getResolvedArtifacts()
-                        .map(ReknitGradlePlugin::namesByFile));
+        Provider<Map<File, String>> jars = runtime.getIncoming()
+                .artifactView(view -> view.componentFilter(id -> id instanceof ModuleComponentIdentifier))
+                .getArtifacts()
+                .getResolvedArtifacts()
+                .map(ReknitGradlePlugin::namesByFile);
+        // The configuration cache resolves and stores internal properties too, which only named libraries need.
+        Provider<Map<File, String>> none = project.provider(Map::of);
+        task.getDependencies().set(settings.getLibraries().flatMap(names -> names.isEmpty() ? none : jars));
         task.getProjectDirectory().set(project.getLayout().getProjectDirectory());
         task.getResourcesDirectory()
                 .fileProvider(project.provider(() -> sources.getOutput().getResourcesDir()));

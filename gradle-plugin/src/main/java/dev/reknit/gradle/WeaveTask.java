@@ -56,7 +56,7 @@ public abstract class WeaveTask extends DefaultTask {
     @Internal
     public abstract ConfigurableFileCollection getOtherProjects();
 
-    /** The jars of the class path at run time, each with its {@code group:name}. */
+    /** The jars of the class path at run time, each with its {@code group:name}; empty unless libraries are named. */
     @Internal
     public abstract MapProperty<File, String> getDependencies();
 
