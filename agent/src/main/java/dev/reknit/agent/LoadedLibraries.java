@@ -35,6 +35,9 @@ final class LoadedLibraries {
     /** By location; empty if the classes there stay unwoven. */
     private final Map<String, Optional<LibraryWeaver>> weavers = new ConcurrentHashMap<>();
 
+    /** The location of the first class in each package. */
+    private final Map<String, String> packages = new ConcurrentHashMap<>();
+
     LoadedLibraries(AppLoader appLoader, Options options) {
         this.appLoader = appLoader;
         this.options = options;
@@ -47,6 +50,15 @@ final class LoadedLibraries {
         // Threads that arrive during a survey repeat it, because waiting with the loader's lock could deadlock.
         if (!location.isEmpty() && !weavers.containsKey(location)) {
             weavers.putIfAbsent(location, survey(loader, name, outcome));
+        }
+        String first = packages.computeIfAbsent(name.substring(0, name.lastIndexOf('/') + 1), any -> location);
+        if (!location.isEmpty() && !first.isEmpty() && !first.equals(location)) {
+            outcome.warn(
+                    loader,
+                    name,
+                    WeaveCode.LIBRARY_UNWOVEN,
+                    "is woven apart from the rest of its package in " + first + ", so a rollback misses their writes to"
+                            + " each other's fields; remove this package from the option library");
         }
         LibraryWeaver weaver = weavers.getOrDefault(location, Optional.empty()).orElse(null);
         return weaver == null ? null : weaver.weave(name, classFile);

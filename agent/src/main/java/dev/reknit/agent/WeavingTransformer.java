@@ -141,6 +141,12 @@ final class WeavingTransformer implements ClassFileTransformer {
                 || new RawClassFile(classFile).hasTextBeginning(Marks.WOVEN)) {
             return null;
         }
+        if (new RawClassFile(classFile).hasTextBeginning("Ldev/reknit/")) {
+            outcome.refused(
+                    loader,
+                    name.replace('/', '.'),
+                    "uses Reknit, but gets no policies, because the option library selects it; narrow that pattern");
+        }
         if (attached || !options.tracking() || !appLoader.seesRuntime()) {
             outcome.warn(
                     loader,

@@ -70,6 +70,11 @@ public final class LibraryWeaver {
         survey.finish();
     }
 
+    /** Returns the internal names of the types that the tracked ones lead to. */
+    public Set<String> stateTypes() {
+        return decisions.stateTypes();
+    }
+
     /** Returns the reason and the remedy if durable state may reach a library, given its classes; otherwise null. */
     public static @Nullable String whyNotWoven(Set<String> names, TrackingDecisions application) {
         return application.durableTypes().stream()

@@ -45,6 +45,7 @@ final class LibraryProject {
     final Path jar;
     final List<Path> otherJars = new ArrayList<>();
     final List<String> problems = new ArrayList<>();
+    String report = "";
 
     private final Path folder;
     private Path unwoven;
@@ -114,6 +115,7 @@ final class LibraryProject {
                 FileTrees.classes(unwoven),
                 new ProjectInputs(folder, unwoven, dependencies(), List.of(), true, options, List.of(libraries)));
         assertThat(woven.failures()).isEmpty();
+        report = woven.report().text();
         problems.clear();
         woven.report()
                 .classes()

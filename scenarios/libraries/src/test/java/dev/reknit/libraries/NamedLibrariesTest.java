@@ -186,6 +186,38 @@ class NamedLibrariesTest {
                 @Checkpointed void add() { bag.add("x"); }
             }""";
 
+    private static final String PILE = """
+            public class Pile {
+                protected String[] items = new String[4];
+                protected int size;
+                int mark;
+                public void push(String item) { items[size++] = item; }
+                public String toString() { return Arrays.toString(items) + size + "/" + mark; }
+            }""";
+
+    /** Belongs to a second jar with the package of the first. */
+    private static final String MARKER = """
+            public class Marker {
+                private int count;
+                public void mark(Pile pile) { pile.mark = ++count; }
+                public String toString() { return "" + count; }
+            }""";
+
+    private static final String FAILS = """
+            public class Main {
+                FIELDS
+                @Checkpointed void fail() { BODY; throw new IllegalStateException(); }
+                public static void main(String[] arguments) {
+                    Main main = new Main();
+                    main.pile.push("a");
+                    try { main.fail(); } catch (IllegalStateException e) {
+                        System.out.println(main.pile + " " + e.getSuppressed().length);
+                    }
+                }
+            }""";
+
+    private static final String RESTORED = "[a, null, null, null]1/0 0";
+
     @TempDir
     Path folder;
 
@@ -238,6 +270,58 @@ class NamedLibrariesTest {
                 .contains("Main.root.children[0].parent is null", "weave that library")
                 .endsWith("false");
         assertThat(project.run(Way.BUILD)).containsExactly("true");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Way.class)
+    void subclassThatWritesInheritedFields_isRolledBack(Way way) throws Exception {
+        LibraryProject project = new LibraryProject(folder, PILE)
+                .application(FAILS.replace("FIELDS", "private final Own pile = new Own();")
+                                .replace("BODY", "pile.pop(); pile.push(\"b\")")
+                        + "class Own extends Pile { void pop() { items[--size] = null; } }");
+
+        assertThat(project.run(way)).containsExactly(RESTORED);
+    }
+
+    @Test
+    void packageInTwoJars_isRolledBackWithAnyCopyOfEach_andTheAgentReportsIt() throws Exception {
+        LibraryProject project = new LibraryProject(folder, PILE);
+        Path second = folder.resolve("second.jar");
+        LibraryProject.pack(second, FileTrees.classes(project.compile("package org.parts; ", MARKER)));
+        project.otherJars.add(second);
+        project.application(FAILS.replace(
+                        "FIELDS", "private final Pile pile = new Pile(); private final Marker marker = new Marker();")
+                .replace("BODY", "marker.mark(pile); pile.push(\"b\")"));
+        Path both = project.build(project.library(), new NamedLibrary("org.parts:second", List.of(second)));
+
+        assertThat(project.problems).isEmpty();
+        assertThat(project.run(List.of(both))).containsExactly(RESTORED);
+        assertThat(project.run(List.of(project.jar, both))).containsExactly(RESTORED);
+        assertThat(project.run(List.of(second, both))).containsExactly(RESTORED);
+        assertThat(project.run(Way.BUILD)).containsExactly(RESTORED);
+
+        project.run(Way.AGENT);
+        assertThat(project.log()).contains("LIBRARY_UNWOVEN", "apart from the rest of its package");
+    }
+
+    @Test
+    void agentsOptionLibrary_reportsTheAnnotatedClassesThatItSelects() throws Exception {
+        LibraryProject project = project(LARGE.replace("TYPE", "Bag"));
+
+        project.runByAgent("library=shop");
+
+        assertThat(project.log()).contains("shop.Main", "gets no policies, because the option library selects it");
+    }
+
+    @Test
+    void report_listsTheFieldOfANamedLibraryAsTracked() throws Exception {
+        LibraryProject project = project(LARGE.replace("TYPE", "Bag"));
+
+        project.build();
+        assertThat(project.report).contains("copied: state");
+
+        project.build(project.library());
+        assertThat(project.report).contains("tracked: state").doesNotContain("copied: state");
     }
 
     @Test

@@ -99,7 +99,8 @@ final class ClassPath implements Closeable {
         return path.toAbsolutePath().normalize();
     }
 
-    private boolean contains(Path element, String file) {
+    /** Returns whether a folder or jar has a file. */
+    boolean contains(Path element, String file) {
         return Files.isDirectory(element)
                 ? Files.exists(element.resolve(file))
                 : jar(element).map(each -> each.getEntry(file)).isPresent();

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Weaves the named libraries of a module into its output, where they precede the original jars on the class path.
  *
  * <p>Only the classes that the module's state leads to get barriers. Yet all classes of a library are copied. If
- * several modules weave one library, the first copy on the class path thus wins as a whole.
+ * several modules weave one library, the first copy on the class path thus wins as a whole. No library links to the
+ * generated members of another.
  */
 final class ProjectLibraries {
     private static final String VERSIONS = "META-INF/versions/";
@@ -55,7 +56,7 @@ final class ProjectLibraries {
     /** The internal names of the classes of each accepted library. */
     private final Map<String, Set<String>> namesByLibrary = new TreeMap<>();
 
-    /** The classes that stay unwoven here: the module's, and those that a jar has only for newer Java versions. */
+    /** The unwoven classes that may use their fields: those of the module, of other jars, and of newer Java versions. */
     private final List<byte[]> others;
 
     /** The jars of all named libraries. */
@@ -84,8 +85,11 @@ final class ProjectLibraries {
         }
         Set<String> tracked = new TreeSet<>(decisions.stateTypes());
         tracked.addAll(created());
-        LibraryWeaver weaver = new LibraryWeaver(classes, others, tracked, index, /* java= */ 0);
+        inPackagesOf(classes.keySet()).forEach(each -> classPath.find(each).ifPresent(others::add));
+        LibraryWeaver ofAll = new LibraryWeaver(classes, others, tracked, index, /* java= */ 0);
+        Set<String> reached = ofAll.stateTypes();
         namesByLibrary.forEach((library, names) -> {
+            LibraryWeaver weaver = names.size() == classes.size() ? ofAll : weaverOf(names, reached);
             Map<String, byte[]> files = new HashMap<>();
             names.forEach(
                     each -> files.put(each + ".class", weaver.weave(each, Objects.requireNonNull(classes.get(each)))));
@@ -98,6 +102,20 @@ final class ProjectLibraries {
             }
         });
         return woven;
+    }
+
+    /** Surveys one library alone, so that it works with any copy of the others. */
+    private LibraryWeaver weaverOf(Set<String> names, Set<String> tracked) {
+        Map<String, byte[]> selected = new TreeMap<>();
+        List<byte[]> rest = new ArrayList<>(others);
+        classes.forEach((name, classFile) -> {
+            if (names.contains(name)) {
+                selected.put(name, classFile);
+            } else {
+                rest.add(classFile);
+            }
+        });
+        return new LibraryWeaver(selected, rest, tracked, index, /* java= */ 0);
     }
 
     private static boolean isWoven(byte[] classFile) {
@@ -173,7 +191,10 @@ final class ProjectLibraries {
             }
         }
         // The copies are unsigned. The JVM rejects a package that has both signed and unsigned classes.
-        if (isSigned && (isProvider || !versioned.isEmpty() || sharesPackages(into.keySet()))) {
+        if (isSigned
+                && (isProvider
+                        || !versioned.isEmpty()
+                        || !inPackagesOf(into.keySet()).isEmpty())) {
             return "its jar is signed, and it is a security provider or shares its packages with other signed classes"
                     + useAgent;
         }
@@ -190,13 +211,17 @@ final class ProjectLibraries {
         return null;
     }
 
-    private boolean sharesPackages(Set<String> names) {
+    /** Returns the further classes that unnamed jars have in the packages of some classes. */
+    private List<String> inPackagesOf(Set<String> names) {
         Set<String> packages = names.stream().map(ProjectLibraries::packageOf).collect(Collectors.toSet());
         return classPath
                 .filesOfJars(named)
-                .anyMatch(each -> each.endsWith(".class")
+                .filter(each -> each.endsWith(".class")
                         && !each.endsWith(ModuleDeclaration.FILE)
-                        && packages.contains(packageOf(each)));
+                        && packages.contains(packageOf(each)))
+                .map(FileTrees::internalName)
+                .filter(each -> !names.contains(each))
+                .toList();
     }
 
     private static String packageOf(String path) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,10 @@ public final class ProjectWeaver {
         Weaver plain = Weaver.standard()
                 .with(configuration.settings())
                 .with(rules.book().in(index));
-        this.decisions = new TrackingDecisions(index, new ProjectClasses(classes.keySet(), filter));
+        Predicate<String> isInLibrary = file -> inputs.libraries().stream()
+                .flatMap(each -> each.jars().stream())
+                .anyMatch(each -> classPath.contains(each, file));
+        this.decisions = new TrackingDecisions(index, new ProjectClasses(classes.keySet(), filter, isInLibrary));
         this.weaver = options.tracking() ? plain.with(decisions) : plain;
     }
 

@@ -77,6 +77,11 @@ public final class TrackingDecisions {
             return covers(name);
         }
 
+        /** Returns whether a class is woven apart from this build, with a named library. Only the report asks. */
+        default boolean isOfNamedLibrary(String name) {
+            return false;
+        }
+
         /**
          * Returns whether the survey includes all code that can write package-private or protected fields of its
          * classes. Subclasses in other builds cannot be known, and are handled separately.

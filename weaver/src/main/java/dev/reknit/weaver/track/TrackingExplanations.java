@@ -129,6 +129,9 @@ final class TrackingExplanations {
             return nest.find(name) != null;
         }
         ClassModel type = index.find(name).orElse(null);
+        if (type != null && scope.isOfNamedLibrary(name)) {
+            return type.isInterface() || superclasses.of(type) != null;
+        }
         if (type == null || decisions.isLeftUntracked(name) || type.isWoven()) {
             return type != null && Names.isTracked(type);
         }

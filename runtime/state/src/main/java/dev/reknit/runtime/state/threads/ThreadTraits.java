@@ -7,6 +7,8 @@ import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.codecs.CacheCodec;
+import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -166,7 +168,12 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
         }
         Class<?> parent = type.getSuperclass();
         return isMarked(GeneratedClasses.bean(type))
-                && (parent == null || TypeRules.isJdk(parent) || hasUseBarriers(parent));
+                && (parent == null || TypeRules.isJdk(parent) || (hasUseBarriers(parent) && !hidesWrites(type)));
+    }
+
+    /** The logged writes of a woven library open no window, so they would seem foreign in a copied subclass. */
+    private static boolean hidesWrites(Class<?> type) {
+        return Libraries.isWovenLibrary(type) && !TrackedFields.of(type).woven();
     }
 
     /** Returns whether the code that a class itself declares has use barriers. */
