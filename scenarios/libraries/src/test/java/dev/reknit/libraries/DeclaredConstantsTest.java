@@ -154,6 +154,31 @@ class DeclaredConstantsTest {
     }
 
     @Test
+    void internedObjectsWithoutEquals_areReported() throws Exception {
+        DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder).build("""
+                @Checkpointed public class Board {
+                    static final class Point { static Point[][] all; final int x = 0; }
+                    static final class Tag { static final Map<String, Tag> BY_NAME = new HashMap<>(); final String name = ""; }
+                    static final class Side { static final Side LEFT = new Side(); static final Side[] ALL = {LEFT}; }
+                    record Size(int value) { static final Size[] SMALL = {new Size(0)}; }
+                    static final class Stone { static final Comparator<Stone> ORDER = (a, b) -> 0; int age; }
+                    enum Color { BLACK }
+                    Point point;
+                    Tag tag;
+                    Side side;
+                    Size size;
+                    Stone stone;
+                    Color color;
+                }""", List.of());
+
+        assertThat(program.problems())
+                .allMatch(each -> each.code() == WeaveCode.STATE_CONSTANT_UNEQUAL)
+                .satisfiesExactly(
+                        each -> assertThat(each.message()).contains("Point.all", "StateCodec"),
+                        each -> assertThat(each.message()).contains("Tag.BY_NAME"));
+    }
+
+    @Test
     void declarationsWithoutEffect_andMutableConstants_areReported() throws Exception {
         DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder)
                 .build(

@@ -77,6 +77,7 @@ final class Constants {
         NamedConstants declared = durable.index().constants();
         for (ClassModel each : models.values()) {
             Constants constants = new Constants(durable, each);
+            constants.checkInterned(problems);
             boolean isNamed = (each.access() & Opcodes.ACC_ENUM) == 0
                     && !constants.isDurable(each)
                     && declared.hasType(each.name());
@@ -126,6 +127,26 @@ final class Constants {
         }
     }
 
+    /** Reports a class without constants or {@code equals} that keeps its instances in a static array or collection. */
+    private void checkInterned(Problems problems) {
+        String own = "L" + type.name() + ";";
+        boolean isUnequal = hasIdentity(type, each -> false)
+                && NamedConstants.of(type).noneMatch(each -> each.descriptor().equals(own));
+        type.fields().stream()
+                .filter(each -> isUnequal && each.isStatic())
+                .filter(each -> each.descriptor().endsWith("[" + own)
+                        || (each.descriptor().matches("Ljava/util/.*(List|Map|Set);")
+                                && String.valueOf(each.signature()).contains(own)))
+                .findFirst()
+                .ifPresent(each -> problems.warning(
+                        WeaveCode.STATE_CONSTANT_UNEQUAL,
+                        durable,
+                        "may refer to an element of " + type.binaryName() + "." + each.name()
+                                + ", which is recovered as a copy that does not equal it; give " + type.binaryName()
+                                + " equals and hashCode, and do not compare it by ==; or exclude that class from"
+                                + " weaving, and save it by a StateCodec that looks it up"));
+    }
+
     private List<FieldModel> undeclaredConstants() {
         return NamedConstants.of(type)
                 .filter(each -> !durable.index().constants().includes(type, each))
@@ -156,12 +177,17 @@ final class Constants {
 
     /** Only the constants in a value's own class or its superclasses are saved by name without a declaration. */
     private boolean isRecoveredUnequal(ClassModel value) {
+        return hasIdentity(value, each -> each.name().equals(type.name()));
+    }
+
+    /** Returns whether a class is saved as data without {@code equals}, and no class of its hierarchy is exempt. */
+    private boolean hasIdentity(ClassModel value, Predicate<ClassModel> isExempt) {
         return (value.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_ABSTRACT)) == 0
                 && !isDurable(value)
                 && !TypeVerdicts.extendsCollection(value, durable.index())
                 && durable.index().withSuperclasses(value).stream()
                         .filter(each -> !each.name().equals("java/lang/Object"))
-                        .noneMatch(each -> each.name().equals(type.name())
+                        .noneMatch(each -> isExempt.test(each)
                                 || each.method("equals", "(Ljava/lang/Object;)Z")
                                         .isPresent());
     }
