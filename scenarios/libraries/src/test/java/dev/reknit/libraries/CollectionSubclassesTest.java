@@ -110,6 +110,48 @@ class CollectionSubclassesTest {
         assertThat(program.build(WATCHED, List.of()).run(false)).isEqualTo("0 3 3 true new++");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void rollback_runsNoOverride_soThatAcknowledgedContentsStay(Way way) throws Exception {
+        DeclaringProgram program = new DeclaringProgram(way, folder).build("""
+                @Checkpointed(recoverFinals = true) public class Till {
+                    static class Cents extends HashMap<String, Integer> {
+                        public Integer put(String key, Integer euros) { return super.put(key, 100 * euros); }
+                    }
+                    static class Items extends ArrayList<String> {
+                        final List<String> trash = new ArrayList<>();
+                        public void clear() { trash.addAll(this); super.clear(); }
+                    }
+                    static class Seen extends LinkedHashSet<String> {
+                        public void clear() { throw new UnsupportedOperationException(); }
+                    }
+                    final Cents prices = new Cents();
+                    final Items items = new Items();
+                    final Seen seen = new Seen();
+                    Till() { prices.put("a", 1); items.add("a"); seen.add("a"); }
+                    @Journaled void add(String key, boolean fails) {
+                        prices.put(key, 1);
+                        items.add(key);
+                        seen.add(key);
+                        if (fails) throw new IllegalStateException();
+                    }
+                    public static void main(String[] arguments) {
+                        Till till = new Till();
+                        try {
+                            till.add("x", true);
+                        } catch (IllegalStateException e) {
+                            System.out.print(e.getSuppressed().length + " ");
+                        }
+                        till.add("" + till.items.size(), false);
+                        System.out.print(new TreeMap<>(till.prices) + " " + till.items + till.items.trash + till.seen);
+                        Runtime.getRuntime().halt(0);
+                    }
+                }""", List.of());
+
+        assertThat(program.run(false)).isEqualTo("0 {1=100, a=100} [a, 1][][a, 1]");
+        assertThat(program.run(false)).isEqualTo("0 {1=100, 2=100, a=100} [a, 1, 2][][a, 1, 2]");
+    }
+
     @Test
     void otherSubclasses_areRejectedWithARemedy() throws Exception {
         String output =

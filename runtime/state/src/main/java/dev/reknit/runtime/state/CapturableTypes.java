@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.FieldRole;
@@ -8,6 +9,7 @@ import java.io.ObjectStreamClass;
 import java.io.ObjectStreamField;
 import java.io.Serializable;
 import java.lang.reflect.Field;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +115,12 @@ public final class CapturableTypes {
     @Internal
     public static boolean isWovenLibrary(Class<?> type) {
         return Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type);
+    }
+
+    /** Has rollbacks read and refill each collection through the view that a function returns for it. */
+    @Internal
+    public static void restoreThrough(UnaryOperator<Object> views) {
+        Codec.withoutOverrides = views;
     }
 
     /** Returns the role of a field in an object of the given class, woven or not. */

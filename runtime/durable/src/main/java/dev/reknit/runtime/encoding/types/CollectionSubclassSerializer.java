@@ -1,27 +1,36 @@
 package dev.reknit.runtime.encoding.types;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.state.CapturableTypes;
-import dev.reknit.runtime.state.TrackedCollection;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Saves a named subclass of one of the {@linkplain Remedies#isExtensible extensible} JDK collections: its own fields
  * like those of an unwoven class, followed by its elements or entries. The format is the same whether or not the class
- * is woven. Neither saving nor recovery runs a constructor or an override of the subclass.
+ * is woven. No constructor or override of the subclass runs in saving, recovery or rollback.
  */
 final class CollectionSubclassSerializer extends FieldsSerializer {
+    /** The classes that have such a serializer. A rollback bypasses their overrides too. */
+    private static final Set<Class<?>> SAVED = Collections.newSetFromMap(Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<Class<?>, Boolean>build()
+            .asMap());
+
     private final InheritedContents contents;
     private final Constructor<?> baseConstructor;
 
@@ -32,6 +41,9 @@ final class CollectionSubclassSerializer extends FieldsSerializer {
         super(type, Map.class.isAssignableFrom(top.getSuperclass()) ? Contents.ENTRIES : Contents.ELEMENTS);
         this.contents = new InheritedContents(top);
         this.baseConstructor = top.getSuperclass().getConstructor();
+        SAVED.add(type);
+        CapturableTypes.restoreThrough(
+                each -> SAVED.contains(each.getClass()) ? Serializers.withoutOverrides(each) : each);
     }
 
     /** Returns whether the nearest JDK superclass of a class outside the JDK is extensible, and the class is named. */
@@ -39,7 +51,6 @@ final class CollectionSubclassSerializer extends FieldsSerializer {
         return !type.isInterface()
                 && Remedies.isExtensible(levels(type).get(0).getSuperclass().getName())
                 && !(type.isAnonymousClass() || type.isLocalClass() || type.isSynthetic() || type.isHidden())
-                && !TrackedCollection.class.isAssignableFrom(type)
                 && CapturableTypes.isData(type)
                 && RefusedSerializer.reason(type) == null
                 && !LibraryTypes.invokesAnyMethod(type);

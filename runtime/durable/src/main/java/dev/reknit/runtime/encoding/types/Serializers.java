@@ -12,6 +12,7 @@ import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.fields.Ephemerals;
 import java.util.Collection;
 import java.util.Comparator;
@@ -107,6 +108,7 @@ public final class Serializers {
     public static boolean isCollectionSubclass(Class<?> type) {
         return (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
                 && !StateTypes.isPlatform(type)
+                && !TrackedCollection.class.isAssignableFrom(type)
                 && CollectionSubclassSerializer.supports(type);
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.codecs;
 
 import dev.reknit.runtime.state.WrittenValues;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the saved contents, which are never modified
  */
 public abstract class Codec<T, S> {
+    /** Supplies the views for {@link #contentsOf}; null until a store saves a subclass of a collection. */
+    public static volatile @Nullable UnaryOperator<Object> withoutOverrides;
+
+    /**
+     * Returns the object through which a collection is read and refilled. A subclass that is saved is restored as it is
+     * recovered, without its overrides: they could alter contents that are durable already.
+     */
+    @SuppressWarnings("unchecked") // The view of a collection is a collection, and that of a map is a map.
+    static <C> C contentsOf(C collection) {
+        UnaryOperator<Object> views = withoutOverrides;
+        return views == null ? collection : (C) views.apply(collection);
+    }
+
     /** Saves the contents. An exception means that they cannot be captured. */
     public abstract S read(T object) throws Throwable;
 

@@ -92,18 +92,18 @@ public final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
 
     @Override
     public @Nullable Object[] read(T object) {
-        return get.apply(object);
+        return get.apply(contentsOf(object));
     }
 
     @Override
     void write(T object, @Nullable Object[] saved) {
-        set.accept(object, saved);
+        set.accept(contentsOf(object), saved);
     }
 
     /** Returns whether the container still has the saved elements. A refilled hash table may have another order. */
     @Override
     boolean holds(T object, @Nullable Object[] saved, boolean wasRestored) {
-        @Nullable Object[] now = get.apply(object);
+        @Nullable Object[] now = get.apply(contentsOf(object));
         if (now.length != saved.length) {
             return false;
         }
@@ -112,13 +112,13 @@ public final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
             case SOURCE -> sameSequence(now, saved) || (!(object instanceof List) && sameElements(now, saved));
             case HASH ->
                 (sameSequence(now, saved) || (wasRestored && sameElements(now, saved)))
-                        && Refill.allFound(saved, ((Collection<?>) object)::contains);
+                        && Refill.allFound(saved, ((Collection<?>) contentsOf(object))::contains);
         };
     }
 
     @Override
     boolean matches(T object, @Nullable Object[] saved) {
-        @Nullable Object[] now = get.apply(object);
+        @Nullable Object[] now = get.apply(contentsOf(object));
         return now.length == saved.length && sameSequence(now, saved);
     }
 
@@ -146,11 +146,11 @@ public final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         if (dependency != Asks.HASH) {
             return false;
         }
-        @Nullable Object[] now = get.apply(object);
-        if (Refill.allFound(now, ((Collection<?>) object)::contains)) {
+        @Nullable Object[] now = get.apply(contentsOf(object));
+        if (Refill.allFound(now, ((Collection<?>) contentsOf(object))::contains)) {
             return false;
         }
-        set.accept(object, now);
+        set.accept(contentsOf(object), now);
         return true;
     }
 

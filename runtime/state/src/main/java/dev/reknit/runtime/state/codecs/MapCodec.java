@@ -47,7 +47,8 @@ public final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object
         // The size is only an estimate: the garbage collector or other threads may remove entries meanwhile.
         var keys = new java.util.ArrayList<@Nullable Object>(map.size());
         var values = new java.util.ArrayList<@Nullable Object>(map.size());
-        for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
+        for (Map.Entry<@Nullable Object, @Nullable Object> each :
+                contentsOf(map).entrySet()) {
             keys.add(each.getKey());
             values.add(each.getValue());
         }
@@ -59,7 +60,8 @@ public final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object
     boolean holds(Map<@Nullable Object, @Nullable Object> map, Entries saved, boolean wasRestored) {
         int at = 0;
         boolean inOrder = true;
-        for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
+        for (Map.Entry<@Nullable Object, @Nullable Object> each :
+                contentsOf(map).entrySet()) {
             if (at == saved.keys().length) {
                 return false;
             }
@@ -74,7 +76,7 @@ public final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object
         }
         // After it was refilled, a hash table may iterate in a different order.
         boolean same = inOrder || ((wasRestored || !writable) && sameEntries(map, saved));
-        return same && (!writable || Refill.allFound(saved.keys(), map::containsKey));
+        return same && (!writable || Refill.allFound(saved.keys(), contentsOf(map)::containsKey));
     }
 
     /** Ignores the order too, which a mere read changes in a map with access order. */
@@ -88,7 +90,8 @@ public final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object
         for (int i = 0; i < saved.keys().length; i++) {
             expected.put(saved.keys()[i], saved.values()[i]);
         }
-        for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
+        for (Map.Entry<@Nullable Object, @Nullable Object> each :
+                contentsOf(map).entrySet()) {
             Object key = each.getKey();
             if (!expected.containsKey(key) || expected.remove(key) != each.getValue()) {
                 return false;
@@ -104,12 +107,12 @@ public final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object
                     "it is a view of a map that was changed and is reachable in no other way; keep that"
                             + " map in a field as well");
         }
-        map.clear();
+        contentsOf(map).clear();
         Refill refill = new Refill();
         for (int i = 0; i < saved.keys().length; i++) {
             Object key = saved.keys()[i];
             Object value = saved.values()[i];
-            refill.attempt(() -> map.put(key, value));
+            refill.attempt(() -> contentsOf(map).put(key, value));
         }
         refill.finish();
     }
@@ -120,7 +123,7 @@ public final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object
             return false;
         }
         Entries now = read(map);
-        if (Refill.allFound(now.keys(), map::containsKey)) {
+        if (Refill.allFound(now.keys(), contentsOf(map)::containsKey)) {
             return false;
         }
         write(map, now);
