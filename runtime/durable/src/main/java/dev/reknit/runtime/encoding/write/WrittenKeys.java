@@ -12,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +76,7 @@ public final class WrittenKeys {
         }
         try {
             findAll(byBytes);
-            return !hasMutableKey || !holdsMissedKey(tokens);
+            return !hasMutableKey || !holdsMissedKey();
         } catch (RuntimeException rejectedKey) { // The collection's lookup has thrown, as a TreeMap does for null.
             return false;
         }
@@ -93,48 +94,31 @@ public final class WrittenKeys {
     }
 
     /**
-     * Returns whether the collection holds a key that the lookup has missed. A key that was removed and never inserted
-     * is known to be gone. Any other missed key needs a pass over the collection, which runs no application code.
+     * Returns whether the collection holds a key that the lookup has missed. That includes a removed key, since one that
+     * was changed in place and inserted again is held twice. The pass over the collection runs no application code.
      */
-    private boolean holdsMissedKey(Collection<?> tokens) {
-        Map<@Nullable Object, Absence> missed = null;
-        int index = 0;
-        for (Object each : tokens) {
-            if (values[index] == ABSENT || heldKeys[index] != keys[index]) {
-                missed = missed == null ? new IdentityHashMap<>(2) : missed;
-                missed.merge(keys[index], Absence.of(each), Absence::stronger);
-            }
-            index++;
-        }
-        if (missed == null || (!missed.containsValue(Absence.UNEXPLAINED) && !missed.containsValue(Absence.DOUBTFUL))) {
-            return false;
-        }
-        for (Object each : collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection) {
-            if (missed.containsKey(each)) {
-                return true;
+    private boolean holdsMissedKey() {
+        Set<@Nullable Object> missed = null;
+        for (int i = 0; i < keys.length; i++) {
+            if (values[i] == ABSENT || heldKeys[i] != keys[i]) {
+                missed = missed == null ? Collections.newSetFromMap(new IdentityHashMap<>(2)) : missed;
+                missed.add(keys[i]);
             }
         }
-        return false;
+        return missed != null && holdsAny(missed);
     }
 
-    /** The evidence that one change gives about a missed key. A later constant overrules an earlier one. */
-    private enum Absence {
-        /** The change has only replaced the key's value, or {@link #compare} has found it a second time. */
-        UNEXPLAINED,
-        REMOVED,
-        /** The key may have been inserted after its removal. */
-        DOUBTFUL;
-
-        static Absence of(@Nullable Object token) {
-            if (!(token instanceof ChangedKey change)) {
-                return UNEXPLAINED;
-            }
-            return change.isLastingRemoval() ? REMOVED : change.growth() == 0 ? UNEXPLAINED : DOUBTFUL;
+    private boolean holdsAny(Set<@Nullable Object> wanted) {
+        Object first = wanted.iterator().next(); // A single key is found without hashing the others.
+        boolean[] isHeld = {false};
+        Consumer<@Nullable Object> check =
+                each -> isHeld[0] |= each == first || (wanted.size() > 1 && wanted.contains(each));
+        if (collection instanceof Map<?, ?> map) {
+            map.forEach((key, value) -> check.accept(key));
+        } else {
+            ((Collection<?>) collection).forEach(check);
         }
-
-        Absence stronger(Absence other) {
-            return compareTo(other) < 0 ? other : this;
-        }
+        return isHeld[0];
     }
 
     private @Nullable Object find(@Nullable Object key) {

@@ -30,9 +30,6 @@ public abstract class KeyedTable {
     /** Whether a key or value has been inserted that can change without an entry in the undo log. */
     public boolean holdsUntracked;
 
-    /** Increases whenever a rollback restores an entry or a copy of the table; see {@link ChangedKey}. */
-    int rollbacks;
-
     /** Creates the instance for a collection that has had no keys so far. */
     protected KeyedTable() {}
 

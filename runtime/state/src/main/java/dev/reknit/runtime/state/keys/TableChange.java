@@ -29,9 +29,7 @@ public final class TableChange {
         protected void report(Object collection, @Nullable Object first, ChangedObjects to) {
             TableChange change = (TableChange) Objects.requireNonNull(first);
             if (change.after != null && change.explains(change.after)) {
-                KeyedTable table = change.table;
-                to.changedMutableKey(
-                        collection, new ChangedKey(table, change.before.key(), change.growth, table.rollbacks));
+                to.changedMutableKey(collection, new ChangedKey(change.before.key()));
             } else {
                 to.changed(collection);
             }
@@ -135,7 +133,6 @@ public final class TableChange {
 
     private void undo(TableChanges all) {
         all.forgetNewest(table);
-        table.rollbacks++;
         if (isCancelled || (!all.hasDraft(table) && undoInPlace())) {
             return;
         }

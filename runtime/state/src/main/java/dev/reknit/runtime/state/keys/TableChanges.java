@@ -155,7 +155,6 @@ public final class TableChanges {
         if (use.copy == null) {
             deferred.add(use);
         }
-        use.table.rollbacks++;
         use.copy = copy;
         use.draft = null;
         use.isFromDraft = false;
