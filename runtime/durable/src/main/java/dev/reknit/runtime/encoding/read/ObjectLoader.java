@@ -5,7 +5,6 @@ import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateOwners;
-import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
@@ -109,6 +108,8 @@ public final class ObjectLoader implements ReadContext {
     final EagerObjects eager = new EagerObjects(stored);
 
     private final LoadOrder order = new LoadOrder(this, stored, eager, begun);
+
+    private final FinalCycles cycles = new FinalCycles(this, stored);
 
     private final UnknownParts unknown;
 
@@ -289,6 +290,7 @@ public final class ObjectLoader implements ReadContext {
         lenient = false;
         order.clear();
         eager.clear();
+        cycles.clear();
         copies.clear();
         depthWithoutEager = NONE;
         depth = 0;
@@ -312,13 +314,15 @@ public final class ObjectLoader implements ReadContext {
 
     // ---- step 1: creating an object
 
-    /** Like {@link #object}, but returns null instead of creating an eager object while {@link #avoidsEager}. */
+    /** Like {@link #object}, but returns null for an eager object while {@link #avoidsEager}, or in a final cycle. */
     @Override
     public @Nullable Object referred(long number) {
+        int slot = stored.slot(number);
         if (conversions != null) {
-            conversions.checkReference(stored.slot(number));
+            conversions.checkReference(slot);
         }
-        return avoidsEager() && eager.isNeededToCreate(stored.slot(number)) ? null : object(number);
+        boolean isPostponed = slots.objects[slot] == null && begun.get(slot) && cycles.postpone(slot);
+        return isPostponed || (avoidsEager() && eager.isNeededToCreate(slot)) ? null : object(number);
     }
 
     @Override
@@ -343,9 +347,8 @@ public final class ObjectLoader implements ReadContext {
         if (depth > ReadContext.MAX_DEPTH / 2) {
             FinalFields.deepestFirst(stored, slot, each -> slots.objects[each] == null && !begun.get(each), this::make);
             made = slots.objects[slot];
-            return made != null ? made : make(slot);
         }
-        return make(slot);
+        return made != null ? made : make(slot);
     }
 
     /** Creates an object from its final fields, unless a live one takes its slot. Queues the loading of the rest. */
@@ -355,9 +358,7 @@ public final class ObjectLoader implements ReadContext {
         }
         StoredClass type = typeOf(slot);
         if (begun.get(slot)) {
-            throw new StateReadException("The saved state has an object of the class " + type.descriptor.name()
-                    + " in a reference cycle that cannot be rebuilt: it consists of final fields, components of"
-                    + " records, or elements of Set.of and keys of Map.of. Make one of the fields not final.");
+            throw FinalCycles.unresolvable(type);
         }
         begun.set(slot);
         if (lenient) {
@@ -379,6 +380,7 @@ public final class ObjectLoader implements ReadContext {
         reader.begin(type);
         Object made = serializer.make(reader);
         slots.setCreated(slot, made);
+        cycles.close(slot, made);
         depth--;
         loadLater(slot, place);
         return made;
@@ -413,9 +415,7 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public boolean isInFinalCycle(int slot) {
-        // The stored final fields must form a cycle, and so must those of them that are still declared final.
-        return FinalFields.isInCycle(this, slot, /* asDeclared= */ false)
-                && FinalFields.isInCycle(this, slot, /* asDeclared= */ true);
+        return cycles.contains(slot);
     }
 
     // ---- instead of step 1: binding a slot to an existing object
@@ -617,6 +617,7 @@ public final class ObjectLoader implements ReadContext {
         if (slot >= 0 && eager.has(slot)) {
             boolean wasLenient = lenient;
             order.finishPartsOf(slot);
+            cycles.checkClosed();
             lenient = wasLenient;
         }
     }
@@ -678,7 +679,7 @@ public final class ObjectLoader implements ReadContext {
         return saved.type() == made.getClass() || isCreatedFromRecord ? saved : current;
     }
 
-    private StoredClass typeOf(int slot) {
+    StoredClass typeOf(int slot) {
         return opaqueSlots.get(slot) ? ResolvedClass.of(stored.typeOf(slot)).opaque() : stored.typeOf(slot);
     }
 
@@ -709,10 +710,8 @@ public final class ObjectLoader implements ReadContext {
     @Override
     public @Nullable Object substitute(ConstructorValues.Name name) {
         // Only a rehearsal lacks the constructor. A field that is a list now gets no comparator from it anyway.
-        if (rehearsal == null || (conversions != null && conversions.isCreatingSet)) {
-            return null;
-        }
-        return rehearsal.substitute(name);
+        boolean isCreatingSet = conversions != null && conversions.isCreatingSet;
+        return rehearsal == null || isCreatingSet ? null : rehearsal.substitute(name);
     }
 
     private boolean canResolve(StoredClass type, ByteInput in) {
