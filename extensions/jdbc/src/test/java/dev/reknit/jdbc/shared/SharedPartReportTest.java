@@ -81,6 +81,18 @@ class SharedPartReportTest extends TwoBookingNodes {
     }
 
     @Test
+    void partOfAnObjectThatTheTransactionRemoves_isNotReported() {
+        open("exact", 5);
+
+        tickets.atomically(() -> {
+            tickets.put(11, customers.find(1));
+            assertThat(Checkpoints.remove(REGISTRY, "customers5")).isTrue();
+        });
+
+        assertThat(reports()).isEmpty();
+    }
+
+    @Test
     void busyOwner_isNotAwaited_andALaterCommitReports() {
         open("exact", 5);
         Object customer = customers.find(1);

@@ -83,7 +83,8 @@ public final class Takeovers {
         ObjectContext taker = own.object();
         ObjectContext giver = other.object();
         boolean isGiverLocked = giver.lock().isHeldByCurrentThread();
-        if (JournalOwner.of(part) != null || !giver.isReady() || !giver.lock().tryLock()) {
+        boolean isGiverSaved = giver.isReady() && !giver.isRemovedInUnit();
+        if (JournalOwner.of(part) != null || !isGiverSaved || !giver.lock().tryLock()) {
             return;
         }
         try {
