@@ -86,7 +86,8 @@ class SharedPartReportTest extends TwoBookingNodes {
 
         tickets.atomically(() -> {
             tickets.put(11, customers.find(1));
-            assertThat(Checkpoints.remove(REGISTRY, "customers5")).isTrue();
+            boolean isRemoved = one.call(() -> Checkpoints.remove(REGISTRY, "customers5"));
+            assertThat(isRemoved).isTrue();
         });
 
         assertThat(reports()).isEmpty();

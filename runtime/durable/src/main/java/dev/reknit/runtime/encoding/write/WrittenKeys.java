@@ -94,8 +94,8 @@ public final class WrittenKeys {
     }
 
     /**
-     * Returns whether the collection holds a key that the lookup has missed. That includes a removed key, since one that
-     * was changed in place and inserted again is held twice. The pass over the collection runs no application code.
+     * Returns whether the collection holds a key that the lookup has missed. That includes a removed key, since a key
+     * that was changed in place and inserted again is held twice. The search runs no application code.
      */
     private boolean holdsMissedKey() {
         Set<@Nullable Object> missed = null;

@@ -43,6 +43,14 @@ class KeysHeldTwiceTest {
         private final Set<Seat> taken = new HashSet<>();
 
         @Journaled
+        void fill() {
+            for (int number = 100; number < 200; number++) {
+                guests.put(new Seat(number), "other");
+                taken.add(new Seat(number));
+            }
+        }
+
+        @Journaled
         void book(String guest) {
             guests.put(seat, guest);
             taken.add(seat);
@@ -65,18 +73,18 @@ class KeysHeldTwiceTest {
         SimulatedDisk disk = new SimulatedDisk();
         World before = new World(disk);
         Hall hall = new Hall();
+        hall.fill();
         hall.book("ann");
         hall.renumber(2);
         hall.book("bob");
         hall.cancel();
-        hall.renumber(1);
-        assertThat(hall.guests).containsEntry(new Seat(1), "ann");
+        assertThat(hall.guests).hasSize(101).containsValue("ann");
         before.crash(disk, NOTHING_UNSAFE_KEPT);
 
         try (World ignored = new World(disk)) {
             Hall recovered = new Hall();
-            assertThat(recovered.guests).isEqualTo(Map.of(new Seat(1), "ann"));
-            assertThat(recovered.taken).containsExactly(new Seat(1));
+            assertThat(recovered.guests).hasSize(101).containsEntry(new Seat(2), "ann");
+            assertThat(recovered.taken).hasSize(101).contains(new Seat(2));
         }
     }
 }
