@@ -41,6 +41,9 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     private @Nullable Link<K, V> head;
     private @Nullable Link<K, V> tail;
 
+    /** The length of the list. The table may have another size if keys have become equal by changes in place. */
+    int linkCount;
+
     /** The number of structural modifications. */
     private int modCount;
 
@@ -193,6 +196,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         head = null;
         tail = null;
+        linkCount = 0;
         reportChangeAtUnknownIndex();
         reportBulkWrite(log);
     }
@@ -272,6 +276,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         this.table = table;
         this.head = head;
         this.tail = tail;
+        linkCount = table.size();
         reportChangeAtUnknownIndex();
         modCount++;
     }
@@ -280,9 +285,15 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Removes an entry from the table and the list, without logging that. */
     private void drop(Link<K, V> link) {
-        table.remove(link.key);
+        Link<K, V> removed = table.remove(link.key);
         unlink(link);
         modCount++;
+        if (removed != link) { // The key was changed in place, so the lookup has found no entry, or another one.
+            if (removed != null) {
+                table.put(removed.key, removed);
+            }
+            table.values().removeIf(each -> each.before == null && each != head); // The unlinked entry.
+        }
     }
 
     private void linkBefore(Link<K, V> link, @Nullable Link<K, V> successor) {
@@ -299,6 +310,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         } else {
             successor.before = link;
         }
+        linkCount++;
         recordSplice(link, link, /* removed= */ 0, /* added= */ 1);
     }
 
@@ -321,6 +333,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         link.before = null;
         link.after = null;
+        linkCount--;
         recordSplice(link, after, /* removed= */ 1, /* added= */ 0);
     }
 

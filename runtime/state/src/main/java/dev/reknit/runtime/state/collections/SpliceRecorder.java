@@ -88,7 +88,7 @@ public final class SpliceRecorder {
         source.recorder = recorder;
         source.releaseRecorderData();
         // Read the size last, after the recorder is attached, so that a concurrent change invalidates the recorder.
-        recorder.size = sizeOf(collection);
+        recorder.size = source instanceof LinkedHashTable<?, ?> chain ? chain.linkCount : sizeOf(collection);
         return recorder;
     }
 
