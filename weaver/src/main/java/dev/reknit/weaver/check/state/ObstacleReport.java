@@ -88,8 +88,8 @@ final class ObstacleReport {
         if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.displayName()
-                            + ", and a lambda, which is code, cannot be saved; have a class of your own implement it"
-                            + (dropsData(step) ? "; if it holds no data, " : ", or ") + step.remedy(),
+                            + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
+                            + step.remedy() + (dropsData(step) ? " if it holds no data" : ""),
                     /* certain= */ false,
                     step.library()));
         }

@@ -328,17 +328,17 @@ final class DurableCases {
         "error: @Checkpointed: Unsaved.iterator is a java.util.ListIterator<java.lang.String>, which has a position that"
                 + " cannot be set, so it cannot be saved; make Unsaved.iterator @Ephemeral",
         "warning: @Checkpointed: Unsaved.order is a java.util.Comparator<java.lang.String>, and a lambda, which is code,"
-                + " cannot be saved; have a class of your own implement it; if it holds no data,"
-                + " make Unsaved.order @Ephemeral",
+                + " cannot be saved; have a class of your own implement it, or make Unsaved.order @Ephemeral"
+                + " if it holds no data",
         "error: @Checkpointed: Unsaved.part is a java.util.Spliterator$OfInt, which has a position that cannot be set, so it"
                 + " cannot be saved; make Unsaved.part @Ephemeral",
         "error: @Checkpointed: Unsaved.stream is a java.util.stream.Stream<java.lang.String>, which has a position in data"
                 + " that cannot be read twice, so it cannot be saved; make Unsaved.stream @Ephemeral",
         "warning: @Checkpointed: Unsaved.owned.task is a java.lang.Runnable, and a lambda, which is code, cannot be saved;"
-                + " have a class of your own implement it; if it holds no data, make Owned.task @Ephemeral",
+                + " have a class of your own implement it, or make Owned.task @Ephemeral if it holds no data",
         "warning: @Checkpointed: Unsaved.tasks[] is a java.util.function.Supplier<java.lang.String>, and a lambda, which is"
-                + " code, cannot be saved; have a class of your own implement it; if it holds no data,"
-                + " make Unsaved.tasks @Ephemeral"
+                + " code, cannot be saved; have a class of your own implement it, or make Unsaved.tasks @Ephemeral"
+                + " if it holds no data"
     })
     static class Unsaved {
         private FileInputStream file;
