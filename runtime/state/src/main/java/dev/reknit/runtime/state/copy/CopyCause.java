@@ -88,7 +88,8 @@ final class CopyCause {
             }
             return !files.isEmpty() && connect(files.get(0)) instanceof JarURLConnection jar
                     ? "weave " + dependency(jar) + ": add it to the plugin's libraries, or use the agent"
-                            + " option library=" + type.getPackageName() + ".*. That is not possible for durable state"
+                            + " option library=" + type.getPackageName() + ".*. That is not possible for durable state;"
+                            + " there, use a JDK collection such as HashMap, and move the old value to a new field"
                     : null;
         } catch (IOException | RuntimeException unreadable) {
             return null; // The call must not fail for the sake of a warning.
