@@ -164,7 +164,8 @@ final class LibraryBuild {
                 .main("org.library.Meter", arguments);
         return run(meter, "costs").stream()
                 .map(each -> each.split(" ", -1))
-                .map(each -> new CostBuild.Cost(items * Double.parseDouble(each[0]), items * Double.parseDouble(each[1])))
+                .map(each ->
+                        new CostBuild.Cost(items * Double.parseDouble(each[0]), items * Double.parseDouble(each[1])))
                 .toList();
     }
 

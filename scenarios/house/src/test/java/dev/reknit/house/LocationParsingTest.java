@@ -30,7 +30,6 @@ class LocationParsingTest {
             ClassScan new File each
             ClassScan new File location.toURI
             LoadedLibraries Path.of new
-            LoadedLibraries new URI Origin.in
             MissingWeaving Path.of URI.create
             Place new File directory
             Place new File new

@@ -73,7 +73,7 @@ abstract class CopyingScope extends Scope {
     @Nullable
     ScopeCaches caches;
 
-    /** Checks a rollback against deep copies; null except in verification mode and in a {@link RollbackTrial}. */
+    /** Checks a rollback against deep copies; null except in verification mode and in a {@code RollbackTrial}. */
     @Nullable
     RollbackCheck check;
 

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.births.StateSearch;
+import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
@@ -179,10 +181,24 @@ final class LibraryParts {
             read.add(log.scope(i).receiver());
         }
         if (!doubtful.isEmpty()) {
-            new StateSearch(log, doubtful).removeReachable(read);
+            searchFor(doubtful).removeReachable(read);
         }
         others.addAll(doubtful);
         return others;
+    }
+
+    private StateSearch searchFor(Set<Object> sought) {
+        StateSearch search = new StateSearch(sought);
+        for (EntryCursor entry = new EntryCursor(log, 0); entry.next(); ) {
+            Object changed = entry.target();
+            if (changed instanceof GraphSnapshot snapshot) {
+                snapshot.contents()
+                        .forEach(each -> each.references(Codec.References.to(search.oldValuesOf(each.object())::add)));
+            } else if (changed != null) {
+                search.oldValuesOf(changed).addAll(entry.values());
+            }
+        }
+        return search;
     }
 
     private boolean isOfLibrary(Object object) {

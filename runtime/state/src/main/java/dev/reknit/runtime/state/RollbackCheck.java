@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.verify.DeepCopy;
+import dev.reknit.runtime.state.verify.RollbackTrial;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,7 +46,7 @@ final class RollbackCheck {
         }
         RollbackCheck check = new RollbackCheck(scope);
         RollbackTrial running = RollbackTrial.of(scope.log);
-        if (running != null && running.opening(check, scope, roots)) {
+        if (running != null && check.announceTo(running, plan, roots)) {
             check.trial = running;
         } else if (Verification.isOn()) {
             check.expect(roots);
@@ -52,6 +54,19 @@ final class RollbackCheck {
             return null;
         }
         return check;
+    }
+
+    /** Has a trial copy the state of this call. Returns whether it is the call to test. */
+    private boolean announceTo(RollbackTrial running, CheckpointPlan plan, List<Object> roots) {
+        CommitListener listener = scope.listener();
+        boolean isCall = scope.receiver() != null
+                || Modifier.isStatic(plan.method().method().getModifiers());
+        if (!isCall || (listener != null && listener.isReplicated())) {
+            return false;
+        }
+        boolean isTested = !(running.tested() instanceof RollbackCheck outer && outer.isCallAround(scope));
+        running.opening(this, isTested, roots);
+        return isTested;
     }
 
     /**
@@ -73,13 +88,15 @@ final class RollbackCheck {
      * Returns whether this is the check of a running call that encloses a scope. The transaction that a static method
      * joins has a scope with the plan of that method, but is no call.
      */
-    boolean isCallAround(LogScope inner) {
+    private boolean isCallAround(LogScope inner) {
         return scope.check == this && (scope.receiver() != null || scope.plan != inner.plan);
     }
 
     /** Throws if a trial fails the call at this point. */
     void bodyReturned() {
-        Error failure = trial == null || isFailedByTrial ? null : trial.failure(Objects.requireNonNull(scope.plan));
+        Error failure = trial == null || isFailedByTrial
+                ? null
+                : trial.failure(Objects.requireNonNull(scope.plan).site());
         if (failure != null) {
             isFailedByTrial = true;
             throw failure;
@@ -98,7 +115,7 @@ final class RollbackCheck {
 
     void compare(CheckpointPlan plan, @Nullable Throwable cause) {
         if (trial != null) {
-            trial.rolledBack(plan, cause);
+            trial.rolledBack(plan.site(), cause);
         } else {
             mismatch = Verification.checkRollback(plan.site(), expected, cause);
         }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.runtime.state.verify.CopyComparison;
 import dev.reknit.runtime.state.verify.DeepCopy;
 import dev.reknit.runtime.state.verify.LostTransients;
+import dev.reknit.runtime.state.verify.RollbackTrial;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +86,7 @@ public final class Verification {
         countTrial(0);
     }
 
-    static synchronized void countTrial(int change) {
+    private static synchronized void countTrial(int change) {
         trials += change;
         isEnabledAnywhere = PROCESS_LEVEL != Level.OFF || !LEVEL_OVERRIDES.isEmpty() || trials > 0;
     }
@@ -237,7 +238,12 @@ public final class Verification {
      */
     @Internal
     public static Consumer<@Nullable Throwable> beginRollbackTrial() {
-        return RollbackTrial.begin()::end;
+        RollbackTrial trial = RollbackTrial.begin(UndoLog.ofThread());
+        countTrial(1);
+        return thrown -> {
+            countTrial(-1);
+            trial.end(thrown);
+        };
     }
 
     /** Copies an object before a call. */

@@ -1,9 +1,8 @@
-package dev.reknit.runtime.state;
+package dev.reknit.runtime.state.births;
 
-import dev.reknit.runtime.state.births.CarriedObjects;
-import dev.reknit.runtime.state.codecs.Codec;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Searches for objects that belong to the state now, or have belonged to it during the outermost call. It therefore
  * follows the present references of each object, and the old ones in the undo log. Used once, while the log is paused.
  */
-final class StateSearch {
+public final class StateSearch {
     private static final Set<String> PACKAGES_OF_ENTRIES =
             Set.of(UndoLog.class.getPackageName() + ".collections", UndoLog.class.getPackageName() + ".keys");
 
@@ -33,19 +32,12 @@ final class StateSearch {
     /** The objects that have not been found so far. */
     private final Set<Object> sought;
 
-    StateSearch(UndoLog log, Set<Object> sought) {
+    public StateSearch(Set<Object> sought) {
         this.sought = sought;
-        for (EntryCursor entry = new EntryCursor(log, 0); entry.next(); ) {
-            Object changed = entry.target();
-            if (changed instanceof GraphSnapshot snapshot) {
-                snapshot.contents().forEach(each -> each.references(Codec.References.to(old(each.object())::add)));
-            } else if (changed != null) {
-                old(changed).addAll(entry.values());
-            }
-        }
     }
 
-    private List<@Nullable Object> old(Object changed) {
+    /** Returns the list to which the caller adds the old values of an object. */
+    public List<@Nullable Object> oldValuesOf(Object changed) {
         return oldValues.computeIfAbsent(changed, any -> new ArrayList<>());
     }
 
@@ -54,7 +46,7 @@ final class StateSearch {
      *
      * @throws IllegalStateException if an object cannot be read
      */
-    void removeReachable(Set<Object> roots) {
+    public void removeReachable(Set<Object> roots) {
         roots.forEach(this::add);
         for (Object next = pending.poll(); next != null && !sought.isEmpty(); next = pending.poll()) {
             oldValues.getOrDefault(next, List.of()).forEach(this::add);

@@ -1,8 +1,8 @@
-package dev.reknit.runtime.state;
+package dev.reknit.runtime.state.verify;
 
-import dev.reknit.runtime.state.verify.CopyComparison;
-import dev.reknit.runtime.state.verify.DeepCopy;
-import java.lang.reflect.Modifier;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,16 +17,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A trial belongs to an undo log. Recovery uses a temporary log, so the calls that it replays are left alone.
  */
-final class RollbackTrial {
+public final class RollbackTrial {
     private static final Map<UndoLog, RollbackTrial> RUNNING = new ConcurrentHashMap<>();
 
-    private final UndoLog log = UndoLog.ofThread();
+    private final UndoLog log;
 
-    /** The check of the running outermost call; null between calls. */
-    private @Nullable RollbackCheck tested;
+    /** Identifies the latest outermost call; null before the first. */
+    private @Nullable Object tested;
 
     private final List<DeepCopy> before = new ArrayList<>();
-    private boolean hasCall;
 
     /** The failure of the last call that has changed its state; null if there was none. */
     private @Nullable InjectedFailure injected;
@@ -38,44 +37,40 @@ final class RollbackTrial {
     private static final class InjectedFailure extends Error {
         private static final long serialVersionUID = 1;
 
-        InjectedFailure(CheckpointPlan plan) {
-            super("assertRollsBack fails " + plan.site() + " at its end");
+        InjectedFailure(Site site) {
+            super("assertRollsBack fails " + site + " at its end");
         }
     }
 
-    private RollbackTrial() {}
+    private RollbackTrial(UndoLog log) {
+        this.log = log;
+    }
 
     /**
-     * Begins a trial on the calling thread.
+     * Begins a trial on the thread of a log.
      *
      * @throws IllegalStateException if the thread has one already
      */
-    static RollbackTrial begin() {
-        RollbackTrial trial = new RollbackTrial();
+    public static RollbackTrial begin(UndoLog log) {
+        RollbackTrial trial = new RollbackTrial(log);
         if (RUNNING.putIfAbsent(trial.log, trial) != null) {
             throw new IllegalStateException("assertRollsBack is nested in another; test one call at a time");
         }
-        Verification.countTrial(1);
         return trial;
     }
 
-    static @Nullable RollbackTrial of(UndoLog log) {
+    public static @Nullable RollbackTrial of(UndoLog log) {
         return RUNNING.get(log);
     }
 
-    /** Copies the state of a call that begins. Returns whether it is the call to test. */
-    boolean opening(RollbackCheck check, LogScope scope, List<Object> roots) {
-        CommitListener listener = scope.listener();
-        CheckpointPlan plan = Objects.requireNonNull(scope.plan);
-        boolean isCall = scope.receiver() != null
-                || Modifier.isStatic(plan.method().method().getModifiers());
-        if (!isCall || (listener != null && listener.isReplicated())) {
-            return false;
-        }
-        boolean isTested = tested == null || !tested.isCallAround(scope);
+    public @Nullable Object tested() {
+        return tested;
+    }
+
+    /** Copies the state of a call that begins. {@code isTested} says whether it is an outermost call. */
+    public void opening(Object call, boolean isTested, List<Object> roots) {
         if (isTested) {
-            tested = check;
-            hasCall = true;
+            tested = call;
             before.clear();
         }
         for (Object each : roots) {
@@ -84,27 +79,25 @@ final class RollbackTrial {
                 before.add(copy(each));
             }
         }
-        return isTested;
     }
 
     /** Returns the error that fails the tested call; null if the call has changed nothing. */
-    @Nullable
-    Error failure(CheckpointPlan plan) {
+    public @Nullable Error failure(Site site) {
         if (findDifference() == null) {
             return null;
         }
         isCompared = false;
-        injected = new InjectedFailure(plan);
+        injected = new InjectedFailure(site);
         return injected;
     }
 
     /** Compares the state after the rollback of the tested call. */
-    void rolledBack(CheckpointPlan plan, @Nullable Throwable cause) {
+    public void rolledBack(Site site, @Nullable Throwable cause) {
         isCompared = true;
         CopyComparison.Difference found = findDifference();
         if (found != null && difference == null) {
             difference = new AssertionError(
-                    plan.site() + " is not rolled back: " + found.path() + " is " + found.actual()
+                    site + " is not rolled back: " + found.path() + " is " + found.actual()
                             + " after the rollback, but was " + found.expected() + " before the call. If no other code"
                             + " uses this state during the call, annotate the class with @OwnsState. If the agent's"
                             + " option state selects a library, use the option library instead. For a library's"
@@ -122,8 +115,8 @@ final class RollbackTrial {
                 .orElse(null);
     }
 
-    private DeepCopy copy(Object root) {
-        return log.runPaused(() -> DeepCopy.strict(root));
+    private static DeepCopy copy(Object root) {
+        return UndoLog.readPaused(() -> DeepCopy.strict(root));
     }
 
     /**
@@ -132,9 +125,8 @@ final class RollbackTrial {
      * @param thrown the exception of the tested code; null if it has returned
      * @throws AssertionError unless a call has changed its state, and that state was restored
      */
-    void end(@Nullable Throwable thrown) {
+    public void end(@Nullable Throwable thrown) {
         RUNNING.remove(log);
-        Verification.countTrial(-1);
         if (difference != null) {
             throw difference;
         }
@@ -152,7 +144,7 @@ final class RollbackTrial {
         if (thrown != null) {
             return "The call threw " + thrown + " before its end. Test a call that succeeds";
         }
-        return hasCall
+        return tested != null
                 ? "No checkpointed call changed its state, so there was nothing to roll back. Test a call that does"
                 : "No checkpointed call ran on this thread. Call a method with @Checkpointed, @Journaled or @Atomic of"
                         + " a class that is woven, and not replicated";
