@@ -60,6 +60,7 @@ class SilentFaultWarningsTest {
                 .map(Problem::code)
                 .containsExactly(
                         WeaveCode.STATE_HAS_POOL_INSTANCES,
+                        WeaveCode.STATE_CONSTANT_UNEQUAL,
                         WeaveCode.STATE_LAZY_EVALUATED,
                         WeaveCode.STATE_READ_RESOLVE_IGNORED);
         assertThat(program.run(false, "old")).isEqualTo("old true true 0");
