@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -18,6 +19,7 @@ public final class FaultProxy implements AutoCloseable {
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable Cut> cut = new AtomicReference<>();
     private volatile ServerSocket listener;
+    private volatile CompletableFuture<?> acceptorEnd = CompletableFuture.completedFuture(true);
     private int target;
     private boolean down;
     private boolean silent;
@@ -30,7 +32,7 @@ public final class FaultProxy implements AutoCloseable {
 
     private ServerSocket listen(int port) throws IOException {
         ServerSocket socket = new ServerSocket(port, 128, InetAddress.getLoopbackAddress());
-        inBackground(() -> accept(socket));
+        acceptorEnd = CompletableFuture.runAsync(() -> accept(socket), FaultProxy::inBackground);
         return socket;
     }
 
@@ -115,7 +117,7 @@ public final class FaultProxy implements AutoCloseable {
                 connect(new Link(socket.accept()));
             }
         } catch (IOException closed) {
-            reset();
+            // close() waits for this thread, and then closes the connections.
         }
     }
 
@@ -140,9 +142,12 @@ public final class FaultProxy implements AutoCloseable {
         thread.start();
     }
 
+    /** Closes all connections. Once this method returns, the port refuses new ones. */
     @Override
     public void close() throws IOException {
         listener.close();
+        // The operating system keeps the port listening until the blocked accept() has returned.
+        acceptorEnd.join();
         reset();
     }
 
