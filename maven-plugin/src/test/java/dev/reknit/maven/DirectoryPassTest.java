@@ -288,6 +288,15 @@ class DirectoryPassTest {
     }
 
     @Test
+    void recompiledModule_isNotCountedAsAWovenClass() throws Exception {
+        compileModule();
+        build.run();
+        Path module = compileModule();
+        assertThat(build.run()).startsWith("Reknit: nothing new to weave, ");
+        assertThat(reads(module, RuntimePart.POLICIES)).isTrue();
+    }
+
+    @Test
     void signedModule_mustRequireTheRuntimeItself() throws Exception {
         compileModule();
         AtomicFile.write(build.classes.resolve("META-INF/ACME.SF"), new byte[0]);

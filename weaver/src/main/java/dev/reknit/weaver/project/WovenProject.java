@@ -49,7 +49,7 @@ public record WovenProject(
      */
     public String summary(int read, Set<String> written) {
         Set<String> names = written.stream()
-                .filter(rewritten::containsKey)
+                .filter(each -> rewritten.containsKey(each) && !each.equals(ModuleDeclaration.FILE))
                 .map(FileTrees::className)
                 .collect(Collectors.toSet());
         WeaveReport writtenReport = new WeaveReport();
