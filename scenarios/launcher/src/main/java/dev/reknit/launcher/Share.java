@@ -38,8 +38,9 @@ final class Share {
 
     private static @Nullable Share fromProperties() {
         String share = System.getProperty("slow.share");
-        // Maven's own JVM, which also discovers tests, has no execution.
-        String execution = System.getProperty("slow.execution");
+        // Maven's own JVM, which also discovers tests, has no execution. Clearing it hides the share from the copy of
+        // this class in another class loader, in which a test may run JUnit itself.
+        String execution = System.clearProperty("slow.execution");
         if (share == null || execution == null) {
             return null;
         }

@@ -3,7 +3,11 @@ package dev.reknit.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +34,7 @@ class SharesTest {
             "dynamic",
             "launched 1",
             "launched 2",
+            "isolated",
             "parameterized 1",
             "parameterized 2",
             "sweep 1",
@@ -131,6 +136,24 @@ class SharesTest {
             launch(Launched.class);
         }
 
+        @Test
+        void launchingInAnotherClassLoader() throws Exception {
+            List<URL> path = new ArrayList<>();
+            for (String each : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+                path.add(Path.of(each).toUri().toURL());
+            }
+            ClassLoader before = Thread.currentThread().getContextClassLoader();
+            try (URLClassLoader loader =
+                    new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+                Thread.currentThread().setContextClassLoader(loader);
+                Method launch = loader.loadClass(Sample.class.getName()).getDeclaredMethod("launch", Class.class);
+                launch.setAccessible(true);
+                launch.invoke(null, loader.loadClass(Isolated.class.getName()));
+            } finally {
+                Thread.currentThread().setContextClassLoader(before);
+            }
+        }
+
         @TestFactory
         Stream<DynamicTest> dynamic() {
             return Stream.of(DynamicTest.dynamicTest("only", () -> print("dynamic")));
@@ -155,6 +178,14 @@ class SharesTest {
             void nested() {
                 print("nested");
             }
+        }
+    }
+
+    static class Isolated {
+        @Test
+        void failing() {
+            Sample.print("isolated");
+            throw new AssertionError("expected by the test that launches this one");
         }
     }
 
