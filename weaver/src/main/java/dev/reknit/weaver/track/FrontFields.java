@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
@@ -60,7 +61,11 @@ public final class FrontFields extends ClassVisitor {
         boolean isInner = visited.name().startsWith(redundant.name() + "$")
                 && visited.fields().stream().anyMatch(each -> each.name().startsWith("this$"));
         if (!isInner) {
-            OpenedClassReader.of(classFile).accept(this, ClassReader.SKIP_DEBUG);
+            try {
+                OpenedClassReader.of(classFile).accept(this, ClassReader.SKIP_DEBUG);
+            } catch (RuntimeException | Error unreadable) { // ASM can throw anything on bad input
+                throw ClassFileException.of(unreadable);
+            }
         }
     }
 
