@@ -275,6 +275,11 @@ public final class ClassIndex {
         return complete ? Optional.of(false) : Optional.empty();
     }
 
+    /** Whether a class or one of its supertypes is not found, so that the class could not be loaded. */
+    public boolean isIncomplete(String name) {
+        return isSubtype(name, /* of= */ "").isEmpty(); // No class has that name, so all supertypes are visited.
+    }
+
     /** The bytes of a class file; null if it is not found. */
     public byte @Nullable [] read(String name) {
         return files.read(name);

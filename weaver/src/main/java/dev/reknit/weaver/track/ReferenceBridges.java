@@ -1,11 +1,13 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.lang.invoke.LambdaMetafactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,21 +27,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A direct call gets a bridge too if it returns a <i>view</i> of a collection, such as {@code keySet()}, that the
  * code may keep. That bridge tells the runtime which collection the view writes to.
+ *
+ * <p>The bridge of a reference declares {@code Object} in place of a class that is missing, such as one of an optional
+ * dependency. Otherwise, reflection on the woven class, and possibly its verification, would load the missing class.
  */
 final class ReferenceBridges {
     private static final int STACK = 6;
+    private static final Type OBJECT = Type.getObjectType(Names.OBJECT);
 
     private final ClassModel type;
     private final TouchRules rules;
+    private final ClassIndex index;
 
     /** The generated bridges, keyed by target and descriptor. */
     private final Map<String, Bridge> bridges = new LinkedHashMap<>();
 
     private record Bridge(String name, String descriptor, Handle target, int line, boolean registersView) {}
 
-    ReferenceBridges(ClassModel type, TouchRules rules) {
+    ReferenceBridges(ClassModel type, TouchRules rules, ClassIndex index) {
         this.type = type;
         this.rules = rules;
+        this.index = index;
     }
 
     /** Redirects the references of one method. */
@@ -72,15 +80,18 @@ final class ReferenceBridges {
 
             @Override
             public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-                Object[] replaced = arguments;
                 if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                         && !isSerializable(arguments)
                         && arguments[1] instanceof Handle target
                         && (barriers(target) != null || use(target) != null)) {
-                    replaced = arguments.clone();
-                    replaced[1] = bridge(target, Type.getArgumentTypes(descriptor), line, /* registersView= */ false);
+                    Type[] captured = Type.getArgumentTypes(descriptor);
+                    Object[] replaced = arguments.clone();
+                    replaced[1] = bridge(target, captured, line, /* registersView= */ false);
+                    String factory = Type.getMethodDescriptor(Type.getReturnType(descriptor), declared(captured));
+                    super.visitInvokeDynamicInsn(name, factory, bootstrap, replaced);
+                } else {
+                    super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
                 }
-                super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
             }
         };
     }
@@ -141,14 +152,15 @@ final class ReferenceBridges {
 
     /** Returns the handle of the bridge for a target, and schedules the bridge for {@link #write} if it is new. */
     private Handle bridge(Handle target, Type[] captured, int line, boolean registersView) {
-        List<Type> parameters = new ArrayList<>(List.of(Type.getArgumentTypes(target.getDesc())));
-        if (target.getTag() != Opcodes.H_INVOKESTATIC && !constructs(target)) {
-            // Use the captured receiver's type, because an argument captured for a static method must have exactly the
-            // type of its parameter.
-            parameters.add(0, captured.length > 0 ? captured[0] : Type.getObjectType(target.getOwner()));
+        Type[] parameters = operands(target);
+        if (hasReceiver(target) && captured.length > 0) {
+            // An argument captured for a static method must have exactly the type of its parameter.
+            parameters[0] = captured[0];
         }
         Type result = constructs(target) ? Type.getObjectType(target.getOwner()) : Type.getReturnType(target.getDesc());
-        String descriptor = Type.getMethodDescriptor(result, parameters.toArray(new Type[0]));
+        String descriptor = registersView
+                ? Type.getMethodDescriptor(result, parameters)
+                : Type.getMethodDescriptor(declared(result), declared(parameters));
         String key = target + descriptor + registersView;
         Bridge bridge = bridges.get(key);
         if (bridge == null) {
@@ -156,6 +168,33 @@ final class ReferenceBridges {
             bridges.put(key, bridge);
         }
         return new Handle(Opcodes.H_INVOKESTATIC, type.name(), bridge.name(), descriptor, type.isInterface());
+    }
+
+    private static boolean hasReceiver(Handle target) {
+        return target.getTag() != Opcodes.H_INVOKESTATIC && !constructs(target);
+    }
+
+    /** Returns the types of the target's receiver, if it has one, and of its parameters. */
+    private static Type[] operands(Handle target) {
+        List<Type> operands = new ArrayList<>(List.of(Type.getArgumentTypes(target.getDesc())));
+        if (hasReceiver(target)) {
+            operands.add(0, Type.getObjectType(target.getOwner()));
+        }
+        return operands.toArray(new Type[0]);
+    }
+
+    private Type[] declared(Type[] types) {
+        return Arrays.stream(types).map(this::declared).toArray(Type[]::new);
+    }
+
+    /** Returns the type itself, or {@code Object} if it cannot be loaded. */
+    private Type declared(Type given) {
+        Type element = given.getSort() == Type.ARRAY ? given.getElementType() : given;
+        if (element.getSort() != Type.OBJECT) {
+            return given;
+        }
+        String name = element.getInternalName();
+        return name.startsWith("java/") || name.equals(type.name()) || !index.isIncomplete(name) ? given : OBJECT;
     }
 
     /** Writes the methods, after all code was visited. */
@@ -177,9 +216,14 @@ final class ReferenceBridges {
             code.visitInsn(Opcodes.DUP);
         }
         int slots = 0;
-        for (Type each : Type.getArgumentTypes(bridge.descriptor())) {
-            code.visitVarInsn(each.getOpcode(Opcodes.ILOAD), slots);
-            slots += each.getSize();
+        Type[] parameters = Type.getArgumentTypes(bridge.descriptor());
+        Type[] operands = operands(target);
+        for (int i = 0; i < parameters.length; i++) {
+            code.visitVarInsn(parameters[i].getOpcode(Opcodes.ILOAD), slots);
+            if (parameters[i].equals(OBJECT) && !operands[i].equals(OBJECT)) {
+                code.visitTypeInsn(Opcodes.CHECKCAST, operands[i].getInternalName());
+            }
+            slots += parameters[i].getSize();
         }
         TouchRules.Barrier[] barriers = barriers(target);
         int locals = barriers == null

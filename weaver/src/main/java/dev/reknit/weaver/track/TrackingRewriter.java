@@ -100,7 +100,7 @@ public final class TrackingRewriter extends ClassVisitor {
         this.index = index;
         this.escapes = new Escapes(type, nest, index);
         this.openFields = new OpenFields(type, nest, index);
-        this.bridges = new ReferenceBridges(type, escapes.touches());
+        this.bridges = new ReferenceBridges(type, escapes.touches(), index);
         this.scan = new Scan(type, nest, escapes, openFields, checkpointed);
         this.plainCreations = PlainCreations.in(classFile, type, nest);
         this.collectors = new CollectorSites(plainCreations);
