@@ -122,8 +122,9 @@ class BackgroundErrorsTest {
 
     @Test
     void errorInTheCommitOfAnObjectStore_failsIt() {
-        Store store = new InlineStore(
+        InlineStore store = new InlineStore(
                 breakable(RemoteFolder.class, new MemoryFolder("memory")), FolderStoreSettings.DEFAULTS);
+        store.suspendTimer(); // Otherwise, the timer's thread may commit first, and get the error.
         isSyncBroken.set(true);
 
         assertThatThrownBy(() -> store.append(1, data -> {}, Durability.SYNC)).isInstanceOf(OutOfMemoryError.class);
