@@ -109,6 +109,11 @@ class RefactoringsTest {
     private static void assertAgrees(
             String report, Recovered before, Recovered after, Refactoring edit, String context) {
         assertThat(before.state).as(context).isNotNull();
+        if (after.codes.toString().contains("unlike the original call")) {
+            // The check runs no pending call. It must report the lost value that makes the replay throw.
+            assertThat(report).as(context).containsAnyOf("FAIL  unread:", "FAIL  unset:");
+            return;
+        }
         assertThat(report.contains("FAIL  rejected:") || report.contains("FAIL  unreplayable:"))
                 .as(context)
                 .isEqualTo(after.state == null);
