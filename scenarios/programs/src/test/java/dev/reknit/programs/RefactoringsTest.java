@@ -31,6 +31,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.ClassReader;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RefactoringsTest {
     private static final int COUNT = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 800 : 16);
     private static final Path PLAIN = Path.of(System.getProperty("reknit.programs.plain"));
+    private static final Pattern LOST_BANK = Pattern.compile("unclaimed:\\S+Bank \\(1 object, such as \\S+ \"(\\w+)");
 
     @TempDir
     Path temporary;
@@ -122,7 +125,7 @@ class RefactoringsTest {
         }
         if (!report.contains("FAIL  unread:") && !report.contains("FAIL  unclaimed:")) {
             assertThat(after.state).as(context).isEqualTo(before.state);
-        } else if (edit.isDeclared() && edit.kind().name().startsWith("RENAME")) {
+        } else if (edit.isDeclared() && edit.kind().name().startsWith("RENAME") && !losesUnchanged(report, before)) {
             assertThat(after.state).as(context).isNotEqualTo(before.state);
         }
         if (edit.kind() == Kind.RENAME_FIELD) {
@@ -133,6 +136,15 @@ class RefactoringsTest {
         if (edit.kind() == Kind.ADD_FIELD) {
             assertThat(report.contains("FAIL")).as(context).isEqualTo(after.codes.contains("RECOVERY_FIELDS_UNSET"));
         }
+    }
+
+    /** Returns whether the only lost object is a bank without changes, which equals the new one that replaces it. */
+    private static boolean losesUnchanged(String report, Recovered before) {
+        Matcher lost = LOST_BANK.matcher(report);
+        return lost.find()
+                && report.contains(" 1 difference found")
+                && before.state.matches(
+                        "(?s).*Bank\\(place=" + lost.group(1) + " catalog=<[^>]*> second=null accounts=#1\\{} \\).*");
     }
 
     private static List<Integer> objects(Program program) {
