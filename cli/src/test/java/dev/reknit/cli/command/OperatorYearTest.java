@@ -213,8 +213,15 @@ class OperatorYearTest {
 
     private void restoreBehindTheSite() {
         call();
+        noteBackups();
         service.folder = service.newFolder();
-        service.reknit(0, "restore", service.backups, "--to", service.folder, "--continue");
+        String said = service.reknit(0, "restore", service.backups, "--to", service.folder, "--continue");
+        if (service.backups.equals(service.site)) {
+            // The command sees the site, so it reports the calls that it abandons, and keeps them in a backup.
+            assertThat(said).contains("which the restored store abandons");
+            restored(ShippedShops.salesIn(service.folder, service.keys));
+            return;
+        }
         assertStartFails("reknit takeover");
         service.folder = service.newFolder();
         service.reknit(0, "takeover", service.site, "--to", service.folder);
