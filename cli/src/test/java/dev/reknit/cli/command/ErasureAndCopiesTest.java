@@ -106,6 +106,37 @@ class ErasureAndCopiesTest {
         assertThat(service.load()).isEqualTo(moments.get(2).sales());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletionWithoutACallBeforeIt_isNoPartOfAnEarlierMoment(boolean isInABackup) throws IOException {
+        ShippedShops service = new ShippedShops(root);
+        service.serve(() -> {
+            service.shops.sell(isInABackup ? 2 : 1);
+            Shops.compact();
+            Shops.backUp();
+        });
+        List<Moment> moments = new ArrayList<>();
+        service.serve(() -> {
+            service.shops.sell(isInABackup ? 3 : 2);
+            moments.add(service.mark());
+            service.shops.delete(2);
+            moments.add(service.mark());
+            service.shops.sell(3);
+            Shops.backUp();
+        });
+        Path before = service.newFolder();
+        Path after = service.newFolder();
+
+        assertThat(restore(service, 1, moments.get(0), "--to", before)).contains("erased its records");
+        restore(service, 0, moments.get(1), "--to", after);
+
+        // Without a backup of the object, its records are gone.
+        assertThat(ShippedShops.salesIn(before, service.keys))
+                .isEqualTo(moments.get(isInABackup ? 0 : 1).sales());
+        assertThat(ShippedShops.salesIn(after, service.keys))
+                .isEqualTo(moments.get(1).sales());
+    }
+
     @Test
     void oneObject_isReportedOnlyIfItsOwnRecordsWereErased() throws IOException {
         ShippedShops service = new ShippedShops(root);

@@ -155,6 +155,10 @@ public final class Timeline {
             }
             index.note(record, bytes, packs);
             noteTime(position, CheckpointStamp.millisOf(record));
+            if (record instanceof JournalRecord.Erasure erasure) {
+                // The tombstone precedes this record, and has been erased.
+                erasure.tombstones().values().forEach(each -> endBeforeIfLater(each, erasure.deletedMillis()));
+            }
         });
         index.assignUnnamed(packs);
     }
@@ -167,6 +171,10 @@ public final class Timeline {
         if (millis != 0) {
             firstTimedPosition = Math.min(firstTimedPosition, position);
         }
+        endBeforeIfLater(position, millis);
+    }
+
+    private void endBeforeIfLater(long position, long millis) {
         if (moment.isTime()
                 && position > backupEnd
                 && position <= last

@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  * deletion that the next opening of the store completes. Then their checkpoints are deleted, and their log records are
  * erased, the deletion record last. Records that new objects with the same identities write come after the deletion
  * record, and are kept. What remains is an <i>erasure record</i> for each object, without its name or key, which keeps
- * a restore from bringing the object back.
+ * a restore from bringing the object back, and has the time of the deletion.
  *
  * <p>The steps are {@link #begin}, or {@link #resume} for a deletion that is logged already, and then {@link #end}.
  */
@@ -43,6 +43,9 @@ final class Deletion {
     /** Each appends one erasure record, and returns its position. */
     private final List<LongSupplier> erasureAppends = new ArrayList<>();
 
+    /** The time of {@link #begin}; 0 for a deletion that is resumed after a crash, whose time is unknown. */
+    private long millis;
+
     Deletion(DurableStore store) {
         this.store = store;
     }
@@ -58,6 +61,7 @@ final class Deletion {
             addNumbersInJournal(numbersByIdentity);
         }
         // Append one deletion record for each object.
+        millis = System.currentTimeMillis();
         Map<Identity, Long> positions = new HashMap<>();
         numbersByIdentity.forEach((identity, objectNumbers) -> positions.put(
                 identity,
@@ -116,7 +120,7 @@ final class Deletion {
      */
     void resume(Identity identity, Collection<Long> objectNumbers, long position) {
         positionsByIdentity.put(identity, position);
-        erasureAppends.add(() -> JournalRecord.Erasure.append(store.storage(), objectNumbers, position));
+        erasureAppends.add(() -> JournalRecord.Erasure.append(store.storage(), objectNumbers, position, millis));
         objectNumbers.forEach(each -> positionsByNumber.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);

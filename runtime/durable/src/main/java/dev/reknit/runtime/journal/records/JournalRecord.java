@@ -267,31 +267,32 @@ public sealed interface JournalRecord {
      *
      * @param tombstones the position of each object's tombstone, by object number; the key 0 is used for an object that
      *     had no number
+     * @param deletedMillis the time of the deletion, in milliseconds since the epoch; 0 if it is unknown
      */
-    record Erasure(long position, Map<Long, Long> tombstones) implements JournalRecord {
+    record Erasure(long position, Map<Long, Long> tombstones, long deletedMillis) implements JournalRecord {
         private static final int TYPE = 13;
 
         /**
-         * Written in place of an object number, because releases that do not know this record type read an object
-         * number here.
+         * The first long is this value minus the time. It must be negative, because releases that do not know this
+         * record type read an object number there.
          */
         private static final long NO_OBJECT = -1;
 
         private static Erasure read(long position, ByteBuffer from) {
             Map<Long, Long> tombstones = new HashMap<>();
-            // The first long is NO_OBJECT.
-            for (from.getLong(); from.hasRemaining(); ) {
+            long deletedMillis = NO_OBJECT - from.getLong();
+            while (from.hasRemaining()) {
                 tombstones.put(from.getLong(), from.getLong());
             }
-            return new Erasure(position, tombstones);
+            return new Erasure(position, tombstones, deletedMillis);
         }
 
         /** Appends an erasure record for one object, and returns its position. */
-        public static long append(Store store, Collection<Long> numbers, long tombstone) {
+        public static long append(Store store, Collection<Long> numbers, long tombstone, long deletedMillis) {
             return store.append(
                     TYPE,
                     to -> {
-                        to.putLong(NO_OBJECT);
+                        to.putLong(NO_OBJECT - deletedMillis);
                         (numbers.isEmpty() ? List.of(0L) : numbers)
                                 .forEach(each -> to.putLong(each).putLong(tombstone));
                     },
