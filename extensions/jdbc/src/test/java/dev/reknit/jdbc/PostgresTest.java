@@ -123,6 +123,7 @@ class PostgresTest {
 
         @Override
         protected JdbcFolderTest another() {
+            closePools(); // A whole sweep has more pools than the server has connections.
             return new Files();
         }
 
