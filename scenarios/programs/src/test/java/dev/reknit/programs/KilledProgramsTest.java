@@ -1,5 +1,6 @@
 package dev.reknit.programs;
 
+import dev.reknit.launcher.SlowExcept;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KilledProgramsTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
-    /** The 500 programs of the slow run are split, so that each part stays well within the timeout. */
+    /** The 500 programs of the slow run are split, so that the shares of a run can divide them. */
     private static final int PARTS = SLOW ? 10 : 1;
 
     private static final int PROGRAMS_PER_PART = SLOW ? 50 : 1;
@@ -31,6 +32,7 @@ class KilledProgramsTest {
 
     @ParameterizedTest
     @MethodSource("parts")
+    @SlowExcept(1)
     void killedProcesses_recoverAcknowledgedChanges(int part) throws InterruptedException {
         Program program = Version.OF_THIS_BUILD.plain().everyday();
         Seeds.forEach(PROGRAMS_PER_PART, seedInPart -> {
