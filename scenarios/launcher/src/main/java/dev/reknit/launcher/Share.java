@@ -63,7 +63,17 @@ final class Share {
                 ? checksum(test.removeLastSegment())
                         + Integer.parseInt(last.getValue().substring(1))
                 : checksum(test);
-        return position % count == index - 1 && !results.has(test);
+        return position % count == index - 1 && !results.has(test) && !isInFinishedTemplate(test);
+    }
+
+    /** JUnit reports a parameterized class as a whole, so its methods have no results of their own. */
+    private boolean isInFinishedTemplate(UniqueId test) {
+        for (UniqueId each = test; each.getSegments().size() > 1; each = each.removeLastSegment()) {
+            if (each.getLastSegment().getType().endsWith("class-template") && results.has(each)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long checksum(UniqueId test) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -37,6 +39,10 @@ class SharesTest {
             "isolated",
             "parameterized 1",
             "parameterized 2",
+            "first of class 1",
+            "first of class 2",
+            "second of class 1",
+            "second of class 2",
             "sweep 1",
             "sweep 2",
             "sweep 3",
@@ -177,6 +183,24 @@ class SharesTest {
             @Test
             void nested() {
                 print("nested");
+            }
+        }
+
+        @Nested
+        @ParameterizedClass
+        @ValueSource(ints = {1, 2})
+        class Repeated {
+            @Parameter
+            int number;
+
+            @Test
+            void first() {
+                print("first of class " + number);
+            }
+
+            @Test
+            void second() {
+                print("second of class " + number);
             }
         }
     }
