@@ -10,6 +10,7 @@ import dev.reknit.RateLimitException;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.TimeoutMode;
+import dev.reknit.runtime.Reknit;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -131,6 +132,10 @@ class WebTest {
     @AfterEach
     void stop() {
         context.close();
+        // Breakers outlive the context, and would take the next application down.
+        Reknit.circuitBreakers().all().stream()
+                .filter(each -> each.name().contains("WebTest"))
+                .forEach(each -> each.reset());
     }
 
     @Test
