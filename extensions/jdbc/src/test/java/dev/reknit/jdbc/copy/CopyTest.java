@@ -468,6 +468,7 @@ class CopyTest {
     }
 
     @Test
+    @Timeout(2400) // Under -Pslow, hundreds of conversions take over ten minutes.
     void crashAtEachDiskOperation_leavesARejectedStore_andTheCopyCanBeRepeated() {
         fill(new Service(folder));
         reknit(0, "copy", folder, shared, "--shared", "--move");
