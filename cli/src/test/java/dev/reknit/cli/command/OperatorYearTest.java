@@ -213,7 +213,6 @@ class OperatorYearTest {
 
     private void restoreBehindTheSite() {
         call();
-        noteBackups();
         service.folder = service.newFolder();
         String said = service.reknit(0, "restore", service.backups, "--to", service.folder, "--continue");
         if (service.backups.equals(service.site)) {
