@@ -87,8 +87,9 @@ public final class CheckpointDirectory {
      *
      * @param numbers its ids in the journal
      * @param position the position of its tombstone
+     * @param millis the time of the deletion, in milliseconds since the epoch; 0 if it is unknown
      */
-    public record Deleted(Identity identity, List<Long> numbers, long position) {}
+    public record Deleted(Identity identity, List<Long> numbers, long position, long millis) {}
 
     public CheckpointDirectory(LogIndex logIndex) {
         this.logIndex = logIndex;
@@ -113,7 +114,7 @@ public final class CheckpointDirectory {
             List<Long> numbers = Objects.requireNonNullElse(each.numbers(), List.of());
             logIndex.forget(identity.name(), identity.key(), numbers, record.position());
             if (each.isErasure()) {
-                unfinished.add(new Deleted(identity, numbers, record.position()));
+                unfinished.add(new Deleted(identity, numbers, record.position(), each.millis()));
             }
         }
     }
@@ -241,15 +242,17 @@ public final class CheckpointDirectory {
      * @return the position of the record, which may not be durable yet
      */
     public synchronized long giveUp(Store store, Map<Identity, Set<Long>> objects, boolean erases) {
+        long millis = System.currentTimeMillis();
         long position = store.append(
                 RecordType.OBJECTS,
-                to -> objects.forEach((identity, numbers) -> DirectoryItem.putRemoval(to, identity, numbers, erases)),
+                to -> objects.forEach(
+                        (identity, numbers) -> DirectoryItem.putRemoval(to, identity, numbers, millis, erases)),
                 Durability.ASYNC);
         objects.forEach((identity, numbers) -> {
             entries.remove(identity);
             logIndex.forget(identity.name(), identity.key(), numbers, position);
             if (erases) {
-                unfinished.add(new Deleted(identity, List.copyOf(numbers), position));
+                unfinished.add(new Deleted(identity, List.copyOf(numbers), position, millis));
             }
         });
         return position;

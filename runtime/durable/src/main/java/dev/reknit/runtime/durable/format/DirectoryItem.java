@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>An <i>entry</i> lists the files and former names. The other kinds are tombstones.
  *   <li>A <i>removal</i> has {@code numbers} and {@code millis}.
- *   <li>An <i>erasure</i> has {@code numbers}, and {@code isErasure} is true.
+ *   <li>An <i>erasure</i> is a removal for which {@code isErasure} is true. Those of earlier releases have no time.
  *   <li>A <i>reset</i> has neither. It lets the object start afresh, as in a restore.
  * </ul>
  *
  * @param entry null for a tombstone
  * @param numbers the ids that the object of a tombstone had in the journal; null if the item lists none
- * @param millis the time of a removal, in ms since 1970-01-01T00:00Z; 0 for other items
+ * @param millis the time of a removal or an erasure, in ms since 1970-01-01T00:00Z; 0 if the item has none
  * @param isErasure whether all bytes of the object have to be erased
  */
 public record DirectoryItem(
@@ -117,12 +117,10 @@ public record DirectoryItem(
         return Arrays.copyOf(to.array(), to.position());
     }
 
-    static void putRemoval(ByteBuffer to, Identity identity, Collection<Long> numbers, boolean erases) {
-        to.put((byte) (identity.flag() | TOMBSTONE | (erases ? ERASED : REMOVED)));
+    static void putRemoval(ByteBuffer to, Identity identity, Collection<Long> numbers, long millis, boolean erases) {
+        to.put((byte) (identity.flag() | TOMBSTONE | REMOVED | (erases ? ERASED : 0)));
         identity.write(to);
-        if (!erases) {
-            to.putLong(System.currentTimeMillis());
-        }
+        to.putLong(millis);
         putLongs(to, numbers);
     }
 

@@ -43,9 +43,6 @@ final class Deletion {
     /** Each appends one erasure record, and returns its position. */
     private final List<LongSupplier> erasureAppends = new ArrayList<>();
 
-    /** The time of {@link #begin}; 0 for a deletion that is resumed after a crash, whose time is unknown. */
-    private long millis;
-
     Deletion(DurableStore store) {
         this.store = store;
     }
@@ -61,14 +58,13 @@ final class Deletion {
             addNumbersInJournal(numbersByIdentity);
         }
         // Append one deletion record for each object.
-        millis = System.currentTimeMillis();
-        Map<Identity, Long> positions = new HashMap<>();
-        numbersByIdentity.forEach((identity, objectNumbers) -> positions.put(
-                identity,
+        Set<Long> positions = new HashSet<>();
+        numbersByIdentity.forEach((identity, objectNumbers) -> positions.add(
                 store.directory().giveUp(store.storage(), Map.of(identity, objectNumbers), /* erases= */ true)));
-        store.storage().awaitDurable(Collections.max(positions.values()));
-        positions.forEach(
-                (identity, position) -> resume(identity, numbersByIdentity.getOrDefault(identity, Set.of()), position));
+        store.storage().awaitDurable(Collections.max(positions));
+        store.directory().unfinished().stream()
+                .filter(each -> positions.contains(each.position()))
+                .forEach(this::resume);
     }
 
     /** Rewrites the journal without its damaged records if the packs replace them, and throws otherwise. */
@@ -113,15 +109,14 @@ final class Deletion {
         return found;
     }
 
-    /**
-     * Continues a deletion that has been logged.
-     *
-     * @param position the position of the deletion record
-     */
-    void resume(Identity identity, Collection<Long> objectNumbers, long position) {
+    /** Continues a deletion that has been logged. */
+    void resume(CheckpointDirectory.Deleted deleted) {
+        Identity identity = deleted.identity();
+        long position = deleted.position();
         positionsByIdentity.put(identity, position);
-        erasureAppends.add(() -> JournalRecord.Erasure.append(store.storage(), objectNumbers, position, millis));
-        objectNumbers.forEach(each -> positionsByNumber.put(each, position));
+        erasureAppends.add(
+                () -> JournalRecord.Erasure.append(store.storage(), deleted.numbers(), position, deleted.millis()));
+        deleted.numbers().forEach(each -> positionsByNumber.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);
     }

@@ -437,9 +437,7 @@ public final class DurableStore {
     /** Deletes obsolete files, and completes the erasures that were interrupted. */
     public void finishDeletions() {
         Deletion deletion = new Deletion(this);
-        checkpointDirectory
-                .unfinished()
-                .forEach(each -> deletion.resume(each.identity(), each.numbers(), each.position()));
+        checkpointDirectory.unfinished().forEach(deletion::resume);
         deletion.end();
     }
 

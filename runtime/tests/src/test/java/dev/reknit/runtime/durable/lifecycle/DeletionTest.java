@@ -2,12 +2,16 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.LentFolder;
 import dev.reknit.runtime.durable.Stock;
+import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.history.Timeline;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.testkit.crash.CrashScenario;
 import dev.reknit.testkit.crash.CrashSuite;
@@ -15,8 +19,10 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +131,53 @@ class DeletionTest {
         try (World world = new World(disk)) {
             assertThat(new Stock(KEY).total()).isEqualTo(10);
         }
+    }
+
+    @Test
+    @Tag("integration")
+    void interruptedDeletion_isNoPartOfAnEarlierMoment() {
+        int completedByOpening = 0;
+        for (int operation = 0; ; operation++) {
+            SimulatedDisk crashing = new SimulatedDisk();
+            Store store = World.open(crashing.open());
+            World world = new World(store);
+            use(new Stock(KEY), new Stock("bob"), 3);
+            Moment before = new Moment(passedMillisecond(), Long.MAX_VALUE);
+            long lastCall = store.durable();
+            crashing.crashAt(crashing.operations() + operation);
+            boolean isInterrupted = catchThrowable(() -> Checkpoints.delete(Stock.class, KEY)) != null;
+            world.crash(crashing, NOTHING_UNSAFE_KEPT);
+            world.bury();
+            if (!isInterrupted) {
+                break;
+            }
+            assertThat(lastPosition(crashing, before)).isEqualTo(lastCall);
+            boolean isDeleted;
+            try (World reopened = new World(crashing)) {
+                isDeleted = !Checkpoints.keys(Stock.class).contains(KEY);
+            }
+            if (isDeleted) {
+                assertThat(lastPosition(crashing, before)).isEqualTo(lastCall);
+                completedByOpening++;
+            }
+        }
+        assertThat(completedByOpening).isPositive();
+    }
+
+    /** Returns the position up to which a restore to the moment uses the journal. */
+    private static long lastPosition(SimulatedDisk disk, Moment moment) {
+        try (Store store = World.open(disk.open())) {
+            return new Timeline(List.of(store), moment, Set.of(), 0).last();
+        }
+    }
+
+    /** Returns the current millisecond, once it is over. */
+    private static Instant passedMillisecond() {
+        long now = System.currentTimeMillis();
+        while (System.currentTimeMillis() == now) {
+            Thread.onSpinWait();
+        }
+        return Instant.ofEpochMilli(now);
     }
 
     /** Deletes one of two objects during the workload. Once the deletion is acknowledged, no file contains its data. */
