@@ -167,9 +167,11 @@ class GeneratedWholeCallsTest {
             assertThat(item.outcome).as("outcome").isNotNull().isNotInstanceOf(IllegalArgumentException.class);
             if (callTimeout > 0) {
                 // An attempt whose permit is due exactly at the end gets the shortest timeout, a nanosecond.
+                boolean beganAtEnd =
+                        has(Trait.RATE_LIMIT) && item.lastAttempt.equals(item.start.plusMillis(callTimeout));
                 assertThat(item.end.minus(item.start))
                         .as("length of the call")
-                        .isLessThanOrEqualTo(ofMillis(callTimeout).plusNanos(has(Trait.RATE_LIMIT) ? 1 : 0));
+                        .isLessThanOrEqualTo(ofMillis(callTimeout).plusNanos(beganAtEnd ? 1 : 0));
             }
             // These policies may delay the body of a retry that has begun in time.
             boolean startsLater = has(Trait.RATE_LIMIT) || has(Trait.BULKHEAD) || has(Trait.LOCKED) || has(Trait.HEDGE);
