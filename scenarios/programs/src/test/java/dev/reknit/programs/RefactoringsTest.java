@@ -56,7 +56,7 @@ class RefactoringsTest {
      * @param state null if it was rejected
      * @param codes the codes of its events
      */
-    private record Recovered(String state, Set<String> codes) {}
+    private record Recovered(List<String> state, Set<String> codes) {}
 
     @Test
     void check_agreesWithRecovery() throws InterruptedException {
@@ -105,12 +105,12 @@ class RefactoringsTest {
 
         String context = "-Dreknit.seed=" + seed + ", " + edit + ", " + after.codes + "\n"
                 + report.replaceAll("(?m)^note.*\n( .*\n)*", "");
-        assertAgrees(report, before, after, edit, context);
+        assertAgrees(report, version, before, after, edit, context);
         return !report.contains("FAIL");
     }
 
     private static void assertAgrees(
-            String report, Recovered before, Recovered after, Refactoring edit, String context) {
+            String report, Version version, Recovered before, Recovered after, Refactoring edit, String context) {
         assertThat(before.state).as(context).isNotNull();
         if (after.codes.toString().contains("unlike the original call")) {
             // The check runs no pending call. It must report the lost value that makes the replay throw.
@@ -125,7 +125,9 @@ class RefactoringsTest {
         }
         if (!report.contains("FAIL  unread:") && !report.contains("FAIL  unclaimed:")) {
             assertThat(after.state).as(context).isEqualTo(before.state);
-        } else if (edit.isDeclared() && edit.kind().name().startsWith("RENAME") && !losesUnchanged(report, before)) {
+        } else if (edit.isDeclared()
+                && edit.kind().name().startsWith("RENAME")
+                && !losesUnchanged(report, version, before)) {
             assertThat(after.state).as(context).isNotEqualTo(before.state);
         }
         if (edit.kind() == Kind.RENAME_FIELD) {
@@ -139,12 +141,13 @@ class RefactoringsTest {
     }
 
     /** Returns whether the only lost object is a bank without changes, which equals the new one that replaces it. */
-    private static boolean losesUnchanged(String report, Recovered before) {
+    private static boolean losesUnchanged(String report, Version version, Recovered before) {
         Matcher lost = LOST_BANK.matcher(report);
         return lost.find()
                 && report.contains(" 1 difference found")
-                && before.state.matches(
-                        "(?s).*Bank\\(place=" + lost.group(1) + " catalog=<[^>]*> second=null accounts=#1\\{} \\).*");
+                && recover(version.woven(), Map.of()).state.stream()
+                        .filter(each -> each.contains("Bank(place=" + lost.group(1) + " "))
+                        .anyMatch(before.state::contains);
     }
 
     private static List<Integer> objects(Program program) {
@@ -182,13 +185,12 @@ class RefactoringsTest {
             Program program = classes.everyday();
             List<Integer> objects = objects(program);
             objects.forEach(program::object);
-            String state = objects.stream()
-                    .map(each -> Twin.state(program, objects, each))
-                    .toList()
-                    .toString()
-                    .replaceAll("added" + Refactoring.MARK + "=\\d+ ", "")
-                    .replace(Refactoring.MARK, "")
-                    .replaceAll("(\\d)\\.0 ", "$1 ");
+            List<String> state = objects.stream()
+                    .map(each -> Twin.state(program, objects, each)
+                            .replaceAll("added" + Refactoring.MARK + "=\\d+ ", "")
+                            .replace(Refactoring.MARK, "")
+                            .replaceAll("(\\d)\\.0 ", "$1 "))
+                    .toList();
             return new Recovered(state, new HashSet<>(codes));
         } catch (StateRecoveryException rejected) {
             return new Recovered(null, Set.of(rejected.getMessage()));
