@@ -89,12 +89,21 @@ final class NestedCounting {
 
     /** Records the success of a frameless call on this thread, after the breaker has ceased to be quiet. */
     void framelessSucceeded(long ticket, int method, Clock clock) {
-        succeeded(ticketWithFrame(ticket), framelessTally(), method, clock);
+        long tally = framelessTally();
+        if (InnerTally.hasFailure(tally)) {
+            framelessHandledFailure();
+        }
+        succeeded(ticketWithFrame(ticket), tally, method, clock);
         Map<Thread, Long> tallies = talliesByThread;
         if (tallies != null) {
             // The frameless calls around this one must not add their successes to the one that was just handled.
             tallies.putIfAbsent(Thread.currentThread(), InnerTally.COUNTED);
         }
+    }
+
+    /** Marks the latest failure as that of an inner call. Its call could not know that, since it found no frame. */
+    private void framelessHandledFailure() {
+        lastFailedMethod = Math.abs(lastFailedMethod);
     }
 
     /** Records a success of a first attempt on this thread. */
@@ -133,6 +142,9 @@ final class NestedCounting {
         if (failed) {
             lastFailedMethod = Ticket.isNested(ticket) ? method : -method;
         } else if (innerFailed && ending == Ending.SUCCESS) {
+            if ((tally & InnerTally.FRAMELESS) != 0) {
+                framelessHandledFailure();
+            }
             // The attempt has survived a failure, so the successes that it holds count.
             breaker.innerEnded(ticket, /* failed= */ false, InnerTally.held(tally), clock);
         }
