@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Timeout;
  */
 public abstract class DamageContract extends Places {
     private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final Pattern REPORT = Pattern.compile("code=\\w*(DAMAGE|MISSING)");
+    private static final int MAX_STARTS = 50;
 
     private final long seed = Long.getLong("reknit.seed", SLOW ? System.nanoTime() : 1);
     private final Random random = new Random(seed);
@@ -78,14 +81,17 @@ public abstract class DamageContract extends Places {
 
     private void survive(Site victim) throws IOException {
         // Each copy yields all acknowledged calls or fails, and only the damaged one may fail.
-        boolean isHarmed = victim == store
-                ? !succeeds("verify", store)
-                : victim == site ? !siteRestores() : !restores("restore", repository);
-        boolean ran = run(List.of(NAMES.get(random.nextInt(NAMES.size()))));
-        // A backup reads only a sample of a remote predecessor, which the long form outgrows.
-        boolean isSampled = SLOW && victim == repository && ("" + repository).contains("://");
-        if (isHarmed && ran && !isSampled) {
-            assertThat(notices.toString()).containsPattern("code=\\w*(DAMAGE|MISSING)");
+        boolean isHarmed = !isWhole(victim);
+        boolean ran = runOneCall();
+        // A start reads back only a sample of the site or of a remote backup, which the long form outgrows. The
+        // samples vary, so a later start reports the damage, unless the file has been superseded by then.
+        boolean isSampled = SLOW && (victim == site || (victim == repository && ("" + repository).contains("://")));
+        for (int starts = 1; isSampled && isHarmed && ran && !isReported() && starts < MAX_STARTS; starts++) {
+            isHarmed = !isWhole(victim);
+            ran = runOneCall();
+        }
+        if (isHarmed && ran) {
+            assertThat(notices.toString()).containsPattern(REPORT);
         }
         if (victim == store) {
             recoverStore(ran);
@@ -99,6 +105,20 @@ public abstract class DamageContract extends Places {
         try (BackupRepository backups = Backups.open("" + repository, null)) {
             backups.delete(backups.unreadable().keySet());
         }
+    }
+
+    private boolean isWhole(Site copy) throws IOException {
+        return copy == store
+                ? succeeds("verify", store)
+                : copy == site ? siteRestores() : restores("restore", repository);
+    }
+
+    private boolean isReported() {
+        return REPORT.matcher(notices.toString()).find();
+    }
+
+    private boolean runOneCall() {
+        return run(List.of(NAMES.get(random.nextInt(NAMES.size()))));
     }
 
     /** Continues from the site, which may lack only the calls of a run that reported so. */
