@@ -40,6 +40,12 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> racing, List<Entry> 
                     && executed.failure().orElse("").contains(expected);
         }
 
+        /** Returns whether the subject is one case of a method of which only other cases have run, as of a sweep. */
+        boolean isSkippedAmong(List<ExecutedCase> cases) {
+            return cases.stream().anyMatch(each -> subject.startsWith(each.method() + "["))
+                    && cases.stream().noneMatch(each -> subject.equals(each.name()));
+        }
+
         @Override
         public String toString() {
             return subject + " | " + expected;
@@ -105,7 +111,9 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> racing, List<Entry> 
             }
         }
         for (Entry each : failing) {
-            if (classes.stream().anyMatch(each::concerns) && cases.stream().noneMatch(each::accepts)) {
+            if (classes.stream().anyMatch(each::concerns)
+                    && cases.stream().noneMatch(each::accepts)
+                    && !each.isSkippedAmong(cases)) {
                 violations.add(each.subject() + " does not fail with '" + each.expected() + "', as its entry says.");
             }
         }
