@@ -156,10 +156,14 @@ class RefactoringTest {
                 .collect(Collectors.toMap(each -> each[0], each -> each[1]));
     }
 
-    /** The agent logs the warnings of a build, too. It cannot know that the constructor of a door gets null. */
+    /**
+     * The agent logs the warnings of a build, too. It cannot know that the constructor of a door gets null. Two
+     * constants lack {@code equals}, and are of types that the state holds.
+     */
     private void expectNoWarning(Program program) throws IOException {
         softly.assertThat(program.log().lines())
                 .filteredOn(each -> !each.contains("STATE_TRANSIENT_UNSET class=com.acme.Lobby"))
+                .filteredOn(each -> !each.matches(".*STATE_CONSTANT_UNEQUAL .*(Finals.TODAY|Unused.BLANK),.*"))
                 .filteredOn(
                         each -> !each.matches(".*" + REPLACED + ".* field=com.acme.(Invoice|Kinds|Swapped|Seats)\\..*"))
                 .noneMatch(each -> each.contains("WARN"));
