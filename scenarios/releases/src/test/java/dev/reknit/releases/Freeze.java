@@ -55,7 +55,8 @@ public final class Freeze {
             Map.entry("repairs", Freeze::repairs),
             Map.entry("shared-repairs", freeze -> freeze.inSharedStore(freeze::repairs)),
             Map.entry("stockroom", Freeze::stockroom),
-            Map.entry("shared-stockroom", freeze -> freeze.inSharedStore(freeze::stockroom)));
+            Map.entry("shared-stockroom", freeze -> freeze.inSharedStore(freeze::stockroom)),
+            Map.entry("deletion", Freeze::deletion));
 
     private static final Pattern ANNOTATION_PACKAGES = Pattern.compile("dev/reknit/(preset/)?\\w+\\.class");
 
@@ -124,6 +125,14 @@ public final class Freeze {
             application.run("reward ann");
             writeJournal(application);
             expect("store", application.run("state"));
+        }
+    }
+
+    /** Leaves the erasure record of a deleted object, with its time, between two calls. */
+    private void deletion() throws IOException {
+        try (Application application = start()) {
+            application.run("deposit ann 100", "deposit eve 5", "delete eve", "deposit bob 50");
+            expect("deletion", application.run("state"));
         }
     }
 
