@@ -141,6 +141,7 @@ public final class Console {
             case "starve" -> done(() -> Edits.starve(with[0]));
             case "index-status" -> Edits.status(with[0]);
             case "stockroom" -> Stockroom.run(with[0]);
+            case "browse" -> Browser.run();
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

@@ -54,6 +54,12 @@ class StockroomTest {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("withStockroom")
+    void classOfTheReleaseThatOwnsItsState_isRestoredWhole(Release release, @TempDir Path folder) throws IOException {
+        assertThat(run(release.wovenClasses(), folder, "browse")).isEqualTo("[home]");
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("withStockroom")
     void sharedStore_isContinued(Release release, @TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-stockroom", folder);
