@@ -4,12 +4,15 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.libraries.threads.Application.Setup;
 import dev.reknit.libraries.threads.Cell.Outcome;
 import dev.reknit.libraries.threads.Cell.Verdict;
+import dev.reknit.libraries.threads.Shape.Access;
 import dev.reknit.libraries.threads.Shape.Call;
 import dev.reknit.libraries.threads.Shape.Other;
 import dev.reknit.libraries.threads.Shape.Place;
+import dev.reknit.libraries.threads.Shape.Use;
 import dev.reknit.weaver.check.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +88,19 @@ class OwnedInterleavingsTest {
                             || shape.other().isAnnotated()
                             || !each.use().writes())
                     .toList();
+        }
+
+        /**
+         * The agent does not track a package-private field. So a commit cannot tell who has changed that field in a
+         * durable holder which the call has not locked, and refuses the call.
+         */
+        boolean isRefused(Cell cell, Setup setup) {
+            return setup == Setup.AGENT
+                    && hasSavepoint
+                    && shape.call() == Call.ATOMIC
+                    && shape.access() == Access.PACKAGE
+                    && shape.place() == Place.DURABLE_SERVICE
+                    && cell.use() == Use.NONE;
         }
 
         String rename(String text) {
@@ -168,6 +184,11 @@ class OwnedInterleavingsTest {
                     || warned.contains(variant.rename(variant.shape.holder()));
             for (Cell cell : variant.cells()) {
                 Outcome outcome = Outcome.parse(live.get(verdicts.size()));
+                if (variant.isRefused(cell, setup)) {
+                    assertThat(outcome.error()).startsWith(RefusedCallException.class.getName());
+                    outcome = new Outcome(
+                            outcome.first(), outcome.second(), outcome.version(), outcome.suppressed(), outcome.event(), "");
+                }
                 Outcome saved =
                         variant.shape.isDurable() ? outcome.recoveredAs(recovered.get(verdicts.size())) : outcome;
                 Verdict verdict = saved.equals(outcome) ? cell.judge(outcome, isWarned) : Verdict.SILENTLY_WRONG;

@@ -103,6 +103,18 @@ class OwnsStateTest {
     }
 
     @ParameterizedTest
+    @MethodSource("setups")
+    void arrayThatACallerHasCopied_keepsTheWritesOfAnotherThread(Setup setup) throws Exception {
+        assertThat(application.run(setup, "com.acme.Visits", "visits"))
+                .containsExactly(
+                        "other element: undone [1, 0]",
+                        "same element, twice: undone [1, 0]",
+                        "other thread last: conflict [1, 1]",
+                        "own write first: undone [0, 0]",
+                        "own writes around: undone [0, 0]");
+    }
+
+    @ParameterizedTest
     @MethodSource("stores")
     void durableFacade_recoversItsReturnedCallsAfterAHalt(Setup setup) throws Exception {
         assertThat(application.run(setup, MAIN, "durable")).containsExactly("0 2");

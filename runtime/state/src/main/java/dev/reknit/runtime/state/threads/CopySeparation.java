@@ -111,8 +111,9 @@ final class CopySeparation {
         }
         boolean hasOwn = watched.hasOwnChange(copy.at);
         if (watched.hasForeignChange(copy.at)) {
-            // The barriers of an array log its writes, and open no window.
-            return !isWrittenUnseen(watched.object) && !(hasOwn && uses.isLoggedArray(watched.object));
+            // The barriers of an array log its writes, and open no window. Its owner's window covers those writes too.
+            boolean isSeparated = watched.isCovered && !watched.hasConflict(copy.at);
+            return !isWrittenUnseen(watched.object) && (isSeparated || !(hasOwn && uses.isLoggedArray(watched.object)));
         }
         return hasOwn
                 ? watched.revertsBySlot()

@@ -83,6 +83,7 @@ final class OwnedState {
                     placesOfOthers.add(each.place());
                     ofOthers.add(each);
                 } else if (watched != null) {
+                    watched.isCovered = true;
                     slots.addAll(watched.allSlots(uses.tick()));
                 }
             }

@@ -59,6 +59,9 @@ final class WatchedObject {
     /** Whether a window stays open until the outermost call ends. */
     boolean isPinned;
 
+    /** Whether a call that {@linkplain OwnedState owns this object} has opened a window on it. */
+    boolean isCovered;
+
     /** The cost of this object's windows so far, in references. */
     long work;
 
