@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -62,9 +63,8 @@ class CancelledCallsTest {
 
             Flux.range(0, CALLS)
                     .flatMap(
-                            each -> (each % 2 == 0 ? reading : waiting)
-                                    .timeout(Duration.ofNanos(random.nextInt(1 << random.nextInt(18, 27))))
-                                    .onErrorComplete(),
+                            each -> cancelAfter(
+                                    each % 2 == 0 ? reading : waiting, random.nextInt(1 << random.nextInt(18, 27))),
                             4)
                     .blockLast();
 
@@ -74,5 +74,18 @@ class CancelledCallsTest {
                     .untilAsserted(
                             () -> assertThat(pools.element().acquiredSize()).isZero());
         }
+    }
+
+    /**
+     * Starts the timer after the subscription. The timer of {@code Mono.timeout} may fire during it, and Reactor then
+     * sometimes loses the cancellation before that reaches any filter.
+     */
+    private static Mono<Void> cancelAfter(Mono<String> call, long nanos) {
+        return Mono.defer(() -> {
+            CompletableFuture<String> running = call.onErrorComplete().toFuture();
+            return Mono.fromFuture(running, /* suppressCancel= */ true)
+                    .timeout(Duration.ofNanos(nanos), Mono.fromRunnable(() -> running.cancel(true)))
+                    .then();
+        });
     }
 }
