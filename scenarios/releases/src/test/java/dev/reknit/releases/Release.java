@@ -66,6 +66,14 @@ record Release(Path folder) {
         return frozen().stream().filter(each -> each.has("queues")).toList();
     }
 
+    static List<Release> withStockroom() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("stockroom")).toList();
+    }
+
+    static List<Release> withDeletion() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("deletion")).toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
     }

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -23,11 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StockroomTest {
     private static final String CONTINUED = "north [tea, jam, oil, gin] 12 [t, j, o, g]"
             + " {gin=60 pieces 3, jam=48 pieces 3, oil=60 pieces 3, tea=0 pieces 3}";
-
-    static Stream<Release> withStockroom() throws IOException, URISyntaxException {
-        return Release.frozen().stream()
-                .filter(each -> Files.exists(each.folder().resolve("stockroom.zip")));
-    }
 
     private static String run(String classPath, Path folder, String command, String... settings) throws IOException {
         try (Application application = new Application(classPath, folder, settings)) {
@@ -45,7 +38,7 @@ class StockroomTest {
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withStockroom")
+    @MethodSource("dev.reknit.releases.Release#withStockroom")
     void store_isContinuedByClassesOfTheRelease(Release release, @TempDir Path folder) throws IOException {
         release.unpack("stockroom", folder);
 
@@ -53,13 +46,13 @@ class StockroomTest {
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withStockroom")
+    @MethodSource("dev.reknit.releases.Release#withStockroom")
     void classOfTheReleaseThatOwnsItsState_isRestoredWhole(Release release, @TempDir Path folder) throws IOException {
         assertThat(run(release.wovenClasses(), folder, "browse")).isEqualTo("[home]");
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withStockroom")
+    @MethodSource("dev.reknit.releases.Release#withStockroom")
     void sharedStore_isContinued(Release release, @TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-stockroom", folder);

@@ -7,13 +7,10 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Store;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,13 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TimedDeletionTest {
     private static final Instant BEFORE_THE_FIRST_FIXTURE = Instant.parse("2027-01-01T00:00:00Z");
 
-    static Stream<Release> withDeletion() throws IOException, URISyntaxException {
-        return Release.frozen().stream()
-                .filter(each -> Files.exists(each.folder().resolve("deletion.zip")));
-    }
-
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withDeletion")
+    @MethodSource("dev.reknit.releases.Release#withDeletion")
     void store_hasTheTimeOfTheDeletion_andTheOtherObjects(Release release, @TempDir Path folder) throws IOException {
         release.unpack("deletion", folder);
 
