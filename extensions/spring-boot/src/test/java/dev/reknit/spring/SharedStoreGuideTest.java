@@ -130,7 +130,8 @@ class SharedStoreGuideTest {
 
     @Test
     void page_showsTheseClasses() throws IOException {
-        String source = Files.readString(Path.of("src/test/java/dev/reknit/spring/SharedStoreGuideTest.java"));
+        String source = Files.readString(
+                Path.of("../../extensions/spring-boot/src/test/java/dev/reknit/spring/SharedStoreGuideTest.java"));
         String page = Files.readString(Path.of("../../docs/state/shared-store.md"));
         assertThat(Pattern.compile("(?s)```java spring(.*?)```").matcher(page).results())
                 .singleElement()

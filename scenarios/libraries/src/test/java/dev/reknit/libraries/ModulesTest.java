@@ -499,8 +499,15 @@ class ModulesTest {
                         way == BUILD ? "state = true" : "state=com.acme.domain.Order");
         Project advised = new Project(way, folder).module(true, order).module(till);
         assertThat(advised.run("org.tills.Till")).containsExactly("true [1 of 1]");
-        assertThat(advised.problems() + advised.log()).doesNotContain("WARN");
-        if (way == AGENT) {
+        if (way != AGENT) {
+            assertThat(advised.problems() + advised.log()).doesNotContain("WARN");
+        } else {
+            // The agent cannot tell the jar of a module from that of a library.
+            assertThat(advised.log().lines())
+                    .filteredOn(each -> each.contains("WARN"))
+                    .singleElement()
+                    .asString()
+                    .contains("LIBRARY_WOVEN_AS_STATE");
             assertThat(unwoven.log()).contains("exclude=com.acme.domain.Order");
             assertThat(unwoven.options("-Dreknit.agent.exclude=com.acme.domain.Order")
                             .run("org.tills.Till"))

@@ -187,7 +187,12 @@ class OwnedInterleavingsTest {
                 if (variant.isRefused(cell, setup)) {
                     assertThat(outcome.error()).startsWith(RefusedCallException.class.getName());
                     outcome = new Outcome(
-                            outcome.first(), outcome.second(), outcome.version(), outcome.suppressed(), outcome.event(), "");
+                            outcome.first(),
+                            outcome.second(),
+                            outcome.version(),
+                            outcome.suppressed(),
+                            outcome.event(),
+                            "");
                 }
                 Outcome saved =
                         variant.shape.isDurable() ? outcome.recoveredAs(recovered.get(verdicts.size())) : outcome;
