@@ -12,7 +12,7 @@ public final class ReleaseName {
      * The number of this milestone, by which the weaver recognizes an older runtime. A build between two releases has
      * the number of the next one; {@code .ci/release} increases it.
      */
-    public static final int NUMBER = 11;
+    public static final int NUMBER = 12;
 
     /** The length of the commits in the table of releases. */
     private static final int COMMIT_LENGTH = 8;
