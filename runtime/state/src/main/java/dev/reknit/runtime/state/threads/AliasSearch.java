@@ -208,7 +208,7 @@ final class AliasSearch {
             if (object == type || !(TypeRules.isJdk(type) || type.isArray())) {
                 followFields(object == type ? null : object, type, edges);
             }
-            if (type.isHidden() && !ThreadTraits.isMarked(type)) {
+            if (type.isHidden() && ThreadTraits.has(ThreadTraits.bitsOf(type), ThreadTraits.UNWOVEN_LAMBDA)) {
                 followFields(null, type.getNestHost(), edges);
             }
             if (object instanceof Proxy) {

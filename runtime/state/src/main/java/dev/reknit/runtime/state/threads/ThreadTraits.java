@@ -98,6 +98,9 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
     /** A lambda or an anonymous class, such as the body that a timer measures. */
     static final int FUNCTION = 1 << 6;
 
+    /** A lambda of a class without use barriers, which may write to the objects in the static fields of that class. */
+    static final int UNWOVEN_LAMBDA = 1 << 7;
+
     private static final ClassValue<Integer> BITS = new ClassValue<>() {
         @Override
         protected Integer computeValue(Class<?> type) {
@@ -108,7 +111,8 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
                     | (isJdk ? JDK : 0)
                     | (isJdk && isView(type) ? VIEW : 0)
                     | (isJdk && SortedSet.class.isAssignableFrom(type) ? SORTED_SET : 0)
-                    | (isFunction(type) ? FUNCTION : 0);
+                    | (isFunction(type) ? FUNCTION : 0)
+                    | (type.isHidden() && !isMarked(type) ? UNWOVEN_LAMBDA : 0);
         }
     };
 
