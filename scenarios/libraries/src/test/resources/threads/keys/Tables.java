@@ -6,10 +6,8 @@ import org.library.*;
 
 /**
  * Seeded, nested calls on maps and sets whose keys they change. A failed call must leave the same objects in the same
- * order, and all of them must be found. A careless program also changes keys that are in a table.
- *
- * <p>If it then adds such a key again, the table has two entries for one object, and a rollback may confuse them. That
- * is tolerated in one of 10,000 programs.
+ * order, and all of them must be found. A careless program also changes keys that are in a table. If it adds
+ * such a key again, the rollback may instead report that it cannot tell the two entries apart.
  */
 public class Tables {
     private static final int KINDS = 9;
@@ -17,10 +15,6 @@ public class Tables {
     private static Random random;
     private static boolean isCareless;
     private static int rollbacks;
-
-    /** Set while a failed program is repeated. The search iterates over the table, and so is off in the first run. */
-    private static boolean seeksTwins;
-    private static boolean hadTwins;
 
     private final List<Item> items = new ArrayList<>();
     private final Map<Item, Object> map;
@@ -109,15 +103,8 @@ public class Tables {
         for (int left = depth == 0 && random.nextInt(200) == 0 ? 700 : random.nextInt(10); left > 0; left--) {
             if (depth < 2 && random.nextInt(8) == 0) check(depth + 1);
             else step(items.get(random.nextInt(items.size())));
-            hadTwins |= seeksTwins && hasTwins();
         }
         if (fails) throw new Declined();
-    }
-
-    private boolean hasTwins() {
-        Set<Item> objects = Collections.newSetFromMap(new IdentityHashMap<>());
-        keys().forEach(objects::add);
-        return objects.size() < keys().size();
     }
 
     private void step(Item item) {
@@ -201,6 +188,7 @@ public class Tables {
         try {
             call(depth, random.nextInt(3) > 0);
         } catch (Declined declined) {
+            if (isCareless && Arrays.toString(declined.getSuppressed()).contains("one key object twice")) return;
             if (wasIntact && !(describe().equals(before) && isIntact() && declined.getSuppressed().length == 0)) {
                 throw new IllegalStateException(before + " became " + describe() + " " + List.of(declined.getSuppressed()));
             }
@@ -208,36 +196,16 @@ public class Tables {
         }
     }
 
-    /** Returns the first wrong rollback of a program; null if there is none. */
-    private static String run(int program) {
-        random = new Random((Long.getLong("reknit.seed", 1) * 1_000_003 + program) * 0x9E3779B97F4A7C15L);
-        isCareless = program % 2 == 1;
-        Tables tables = new Tables(program % KINDS);
-        try {
-            for (int calls = 0; calls < 4; calls++) {
-                hadTwins = false;
-                tables.check(0);
-            }
-            return null;
-        } catch (IllegalStateException wrong) {
-            return wrong.getMessage();
-        }
-    }
-
-    private static boolean failsWithTwins(int program) {
-        seeksTwins = true;
-        boolean fails = run(program) != null;
-        seeksTwins = false;
-        return fails && hadTwins;
-    }
-
     public static void main(String[] args) {
         int programs = Integer.parseInt(args[0]);
-        int tolerated = programs / 10_000;
         for (int i = Integer.getInteger("first", 0); i < programs; i++) {
-            String wrong = run(i);
-            if (wrong != null && !(failsWithTwins(i) && tolerated-- > 0)) {
-                System.out.println("program " + i + ", kind " + i % KINDS + ", careless " + isCareless + ": " + wrong);
+            random = new Random((Long.getLong("reknit.seed", 1) * 1_000_003 + i) * 0x9E3779B97F4A7C15L);
+            isCareless = i % 2 == 1 ;
+            Tables tables = new Tables(i % KINDS);
+            try {
+                for (int calls = 0; calls < 4; calls++) tables.check(0);
+            } catch (IllegalStateException wrong) {
+                System.out.println("program " + i + ", kind " + i % KINDS + ", careless " + isCareless + ": " + wrong.getMessage());
             }
         }
         System.out.println("enough rollbacks: " + (rollbacks > programs));

@@ -56,6 +56,18 @@ class ChangedKeysTest {
     }
 
     @Test
+    void keyObjectHeldTwice_isRestoredOrReported() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Twins", "twins"))
+                .containsExactly(
+                        "hashed: {a=old, x=old, b=old}[]",
+                        "tree: {a=old, x=old, b=old}[]",
+                        "range: {a=old, x=old, b=old}[]",
+                        "linked: {a=old, x=old, b=old}[]",
+                        "unknown: reported",
+                        "enclosing: reported");
+    }
+
+    @Test
     void keyChangedByAFieldThatIsNotState_isFoundAfterARollback() throws Exception {
         assertThat(application.run(Setup.PLUGIN, "com.acme.Badges", "badges"))
                 .containsExactly("true", "true", "true", "true");

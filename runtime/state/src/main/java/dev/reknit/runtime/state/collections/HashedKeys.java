@@ -37,7 +37,7 @@ final class HashedKeys<K extends @Nullable Object, V extends @Nullable Object> e
         if (stored instanceof Comparable && table.has(new CollisionProbe(stored))) {
             return null;
         }
-        return new KeyPlace(isPresent, stored, value, Objects.hashCode(key), KeyPlace.NONE, KeyPlace.NONE);
+        return new KeyPlace(isPresent, stored, value, Objects.hashCode(key), KeyPlace.NONE, KeyPlace.NONE, null);
     }
 
     @Override

@@ -30,16 +30,21 @@ final class LinkedKeys<K, V> extends KeyedTable {
     }
 
     @Override
+    public boolean isLinked() {
+        return true;
+    }
+
+    @Override
     public @Nullable KeyPlace locate(@Nullable Object key) {
         Link<K, V> link = chain.find(key);
         Object stored = link == null ? key : link.key;
         if (stored instanceof Comparable && chain.find(new CollisionProbe(stored)) != null) {
             return null;
         }
+        int hash = Objects.hashCode(key);
         return link == null
-                ? new KeyPlace(false, key, null, Objects.hashCode(key), KeyPlace.NONE, KeyPlace.NONE)
-                : new KeyPlace(
-                        true, link.key, link.value, Objects.hashCode(key), keyOf(link.before), keyOf(link.after));
+                ? new KeyPlace(false, key, null, hash, KeyPlace.NONE, KeyPlace.NONE, null)
+                : new KeyPlace(true, link.key, link.value, hash, keyOf(link.before), keyOf(link.after), link.after);
     }
 
     private static Object keyOf(@Nullable Link<?, ?> link) {
@@ -61,6 +66,11 @@ final class LinkedKeys<K, V> extends KeyedTable {
             next = place.next() == KeyPlace.NONE ? null : chain.find(place.next());
         } catch (RuntimeException changedKey) {
             return false;
+        }
+        if (place.nextEntry() instanceof Link<?, ?> old
+                && old != next
+                && (old.before != null || old == chain.first())) {
+            return false; // The successor is still linked, so the lookup has found another entry.
         }
         Link<K, V> previous = next == null ? chain.last() : next.before;
         previous = previous != null && previous == link ? previous.before : previous;

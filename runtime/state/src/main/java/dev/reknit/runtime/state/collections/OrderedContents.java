@@ -297,6 +297,16 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
+    /** Reports an operation whose function has computed the value for a key. Tracks that value, and returns it. */
+    final <V> @Nullable V reportComputed(boolean isChanged, K key, @Nullable V value, @Nullable UndoLog log) {
+        if (mutableKeys != null && log != null) {
+            TableLog.computed(mutableKeys, key, value, log);
+        }
+        report(isChanged, key, log);
+        noteValue(key, value);
+        return trackReturned(value);
+    }
+
     /** Reports the outcome of an operation, and returns whether that has changed the collection. */
     final boolean report(boolean isChanged, @Nullable Object key, @Nullable UndoLog log) {
         if (isChanged) {

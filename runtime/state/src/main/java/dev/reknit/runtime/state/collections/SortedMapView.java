@@ -68,7 +68,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
         UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
-        return trackComputed(key, view.computeIfAbsent(key, function), log);
+        return contents.reportComputed(/* isChanged= */ true, key, view.computeIfAbsent(key, function), log);
     }
 
     @Override
@@ -76,7 +76,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current(contents.collection());
         saveBeforeChange(key, log);
         trackOldValue(key);
-        return trackComputed(key, view.computeIfPresent(key, function), log);
+        return contents.reportComputed(/* isChanged= */ true, key, view.computeIfPresent(key, function), log);
     }
 
     @Override
@@ -84,7 +84,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         trackOldValue(key);
-        return trackComputed(key, view.compute(key, function), log);
+        return contents.reportComputed(/* isChanged= */ true, key, view.compute(key, function), log);
     }
 
     @Override
@@ -93,7 +93,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         trackOldValue(key);
-        return trackComputed(key, view.merge(key, value, function), log);
+        return contents.reportComputed(/* isChanged= */ true, key, view.merge(key, value, function), log);
     }
 
     private void saveBeforePut(K key, @Nullable UndoLog log) {
@@ -116,13 +116,6 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         if (contents.mayHoldUntracked()) {
             contents.trackReturned(view.get(key));
         }
-    }
-
-    /** Tracks the computed value that the map now holds for a key, and returns it. */
-    private @Nullable V trackComputed(K key, @Nullable V result, @Nullable UndoLog log) {
-        contents.reportWrite(key, log);
-        contents.noteValue(key, result);
-        return contents.trackReturned(result);
     }
 
     @Override

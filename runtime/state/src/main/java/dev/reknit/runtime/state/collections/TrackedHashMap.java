@@ -232,6 +232,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
         int sizeBefore = size();
         V value = super.computeIfAbsent(key, mapping);
+        if (log != null && entries.mutableKeys != null) {
+            TableLog.computed(entries.mutableKeys, key, value, log);
+        }
         resizeIfPending(key, sizeBefore);
         entries.reportAdded(key, sizeBefore, size(), log);
         entries.noteValue(key, value);

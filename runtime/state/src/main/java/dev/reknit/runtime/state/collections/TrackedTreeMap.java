@@ -180,8 +180,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
             return contents.trackReturned(present);
         }
         V value = super.computeIfAbsent(key, function);
-        contents.reportWrite(key, log);
-        return trackComputed(key, value);
+        return contents.reportComputed(/* isChanged= */ true, key, value, log);
     }
 
     @Override
@@ -191,8 +190,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.saveBeforeChange(key, log);
         int before = size();
         V value = super.computeIfPresent(key, trackingOldValue(function));
-        contents.report(value != null || size() != before, key, log);
-        return trackComputed(key, value);
+        return contents.reportComputed(value != null || size() != before, key, value, log);
     }
 
     @Override
@@ -201,8 +199,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(key, log);
         V value = super.compute(key, trackingOldValue(function));
-        contents.reportWrite(key, log);
-        return trackComputed(key, value);
+        return contents.reportComputed(/* isChanged= */ true, key, value, log);
     }
 
     @Override
@@ -218,20 +215,13 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
                 contents.mayHoldUntracked()
                         ? (old, given) -> function.apply(contents.trackReturned(old), given)
                         : function);
-        contents.reportWrite(key, log);
-        return trackComputed(key, merged);
+        return contents.reportComputed(/* isChanged= */ true, key, merged, log);
     }
 
     /** Wraps a remapping function, so that the old value is tracked before the function receives it. */
     private BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> trackingOldValue(
             BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         return contents.mayHoldUntracked() ? (key, old) -> function.apply(key, contents.trackReturned(old)) : function;
-    }
-
-    /** Tracks the computed value that the map now holds for a key, and returns it. */
-    private @Nullable V trackComputed(K key, @Nullable V result) {
-        contents.noteValue(key, result);
-        return contents.trackReturned(result);
     }
 
     @Override

@@ -54,12 +54,12 @@ final class TreeKeys<K> extends KeyedTable {
         Object floor = next(down);
         Object ceiling = next(up);
         if (floor != ceiling || !ascending.contains(key)) {
-            return new KeyPlace(false, key, null, 0, floor, ceiling);
+            return new KeyPlace(false, key, null, 0, floor, ceiling, null);
         }
         Object value = collection() instanceof TrackedTreeMap<?, ?> map
                 ? ((TrackedTreeMap<K, ?>) map).storedValue((K) key)
                 : null;
-        return new KeyPlace(true, floor, value, 0, next(down), next(up));
+        return new KeyPlace(true, floor, value, 0, next(down), next(up), null);
     }
 
     private static Object next(Iterator<?> keys) {

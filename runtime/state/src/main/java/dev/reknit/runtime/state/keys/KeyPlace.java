@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param hash the hash code of the key; 0 in a sorted collection
  * @param previous the key before this place in a sorted or linked collection, or {@link #NONE}
  * @param next the key after it, or {@link #NONE}
+ * @param nextEntry the entry of that key in a linked collection, which may hold one key object twice; otherwise null
  */
 public record KeyPlace(
         boolean isPresent,
@@ -17,7 +18,8 @@ public record KeyPlace(
         @Nullable Object value,
         int hash,
         @Nullable Object previous,
-        @Nullable Object next) {
+        @Nullable Object next,
+        @Nullable Object nextEntry) {
     /** Stands for a missing neighbour, since null may be a key. */
     public static final Object NONE = new Object();
 

@@ -80,6 +80,10 @@ public final class TableChange {
 
     private int growth;
 
+    /** The result of a function that may have changed the key, so that no lookup finds it; otherwise {@link KeyPlace#NONE}. */
+    @Nullable
+    Object computed = KeyPlace.NONE;
+
     /** Whether there is nothing to undo or to save, since the key is back at its place. */
     boolean isCancelled;
 
@@ -139,7 +143,11 @@ public final class TableChange {
         TableDraft draft = all.draft(table);
         int added = isComplete ? growth : draft.size() - sizeBefore;
         if (before.isPresent() ? added >= 0 : added > 0) {
-            draft.remove(after != null && after.isPresent() && after.key() == before.key() ? after : before);
+            KeyPlace place = after != null && after.isPresent() && after.key() == before.key() ? after : before;
+            Object value = computed == KeyPlace.NONE && place.isPresent() ? place.value() : computed;
+            if (!draft.remove(place, value, table.isLinked())) {
+                all.doubt(table);
+            }
         }
         if (before.isPresent()) {
             draft.insert(before);

@@ -21,6 +21,9 @@ public final class TableChanges {
 
     private static final int KEYS_PER_CHANGE = 4;
 
+    private static final String TWICE =
+            "it has held one key object twice, so an entry may have another value or position; remove a key before you change it";
+
     /** By collection. */
     private final Map<Object, Use> uses = new IdentityHashMap<>(2);
 
@@ -47,6 +50,9 @@ public final class TableChanges {
 
         /** Whether the copy stems from a draft, whose order is outdated if a key or another thread has changed it. */
         boolean isFromDraft;
+
+        /** Whether the draft may have confused two entries with one key object. */
+        boolean isInDoubt;
 
         Use(KeyedTable table) {
             this.table = table;
@@ -91,11 +97,21 @@ public final class TableChanges {
         return change != null && !change.isComplete && change.before.isSame(place);
     }
 
-    void complete(KeyedTable table, @Nullable Object key, UndoLog log) {
+    /** Returns the change that the running operation on a key has logged, if any. */
+    @Nullable
+    TableChange pending(KeyedTable table, @Nullable Object key, UndoLog log) {
         Use use = find(table.collection());
         TableChange change = use == null ? null : use.newest;
-        if (use != null && change != null && !change.isComplete && change.given == key && change.stamp == log.epoch()) {
+        return change != null && !change.isComplete && change.given == key && change.stamp == log.epoch()
+                ? change
+                : null;
+    }
+
+    void complete(KeyedTable table, @Nullable Object key, UndoLog log) {
+        TableChange change = pending(table, key, log);
+        if (change != null) {
             change.complete(log);
+            Use use = of(table);
             while (use.newest != null && use.newest.isCancelled) {
                 use.newest = use.newest.older;
             }
@@ -124,6 +140,10 @@ public final class TableChanges {
         of(table).newest = null;
     }
 
+    void doubt(KeyedTable table) {
+        of(table).isInDoubt = true;
+    }
+
     boolean hasDraft(KeyedTable table) {
         return of(table).copy != null;
     }
@@ -148,6 +168,7 @@ public final class TableChanges {
             return snapshot;
         }
         defer(use, snapshot.rootContents());
+        use.isInDoubt = false;
         return snapshot.withoutRoot();
     }
 
@@ -198,13 +219,16 @@ public final class TableChanges {
             boolean hasLost = use.table.size() < TableDraft.keysOf(copy).length;
             if (hasLost || (isRefilled && !use.isFromDraft && differs(copy))) {
                 failures.add(RestoreFailure.of(copy.place(), copy.failure()));
+            } else if (use.isInDoubt) {
+                failures.add(new RestoreFailure(copy.place(), TWICE, null, /* uncertain= */ true));
             }
             if (isRefilled && handsOver && !log.scopes().mayBeReplayed(log.depth() - 1)) {
                 log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
                 log.put(use.table.collection());
                 log.put(hasLost ? copy : null);
-                log.end(Refilled.UNDO);
+                log.end(use.isInDoubt ? Refilled.IN_DOUBT : Refilled.UNDO);
             }
+            use.isInDoubt = false;
         }
     }
 
@@ -220,6 +244,7 @@ public final class TableChanges {
     /** A nested rollback has placed the keys by values that the rollback of the enclosing call may change again. */
     private static final class Refilled extends Undo {
         static final Undo UNDO = new Refilled();
+        static final Undo IN_DOUBT = new Refilled();
 
         @Override
         protected void undo(UndoLog log) {
@@ -228,6 +253,7 @@ public final class TableChanges {
             if (withLostKeys instanceof Saved<?, ?> copy) {
                 log.tableChanges().defer(use, copy);
             }
+            use.isInDoubt |= this == IN_DOUBT;
             TableDraft unused = log.tableChanges().draft(use.table);
         }
 

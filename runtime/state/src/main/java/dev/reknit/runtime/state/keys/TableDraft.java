@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * and its neighbours then tell the entries apart.
  */
 final class TableDraft {
+    /** The value outweighs both neighbours, which count 1 each. */
+    private static final int SAME_VALUE = 3;
+
     private final Saved<?, ?> source;
     private final Map<@Nullable Object, @Nullable Entry> byKey = new IdentityHashMap<>();
 
@@ -69,19 +72,27 @@ final class TableDraft {
         size++;
     }
 
-    void remove(KeyPlace place) {
+    /**
+     * Removes the entry that is most like a place.
+     *
+     * @param value its value, or {@link KeyPlace#NONE} if that is unknown
+     * @param isLinked whether the neighbours matter, since the refill will keep this order
+     * @return false if the key occurs twice, and neither entry fits
+     */
+    boolean remove(KeyPlace place, @Nullable Object value, boolean isLinked) {
         Entry first = byKey.get(place.key());
         if (first == null) {
-            return;
+            return true;
         }
         Entry best = first;
         Entry referrer = null;
         for (Entry each = first; each.twin != null; each = each.twin) {
-            if (likeness(each.twin, place) > likeness(best, place)) {
+            if (likeness(each.twin, place, value) > likeness(best, place, value)) {
                 best = each.twin;
                 referrer = each;
             }
         }
+        boolean fits = first.twin == null || likeness(best, place, value) >= (isLinked ? SAME_VALUE + 2 : SAME_VALUE);
         if (referrer == null) {
             byKey.put(best.key, best.twin);
         } else {
@@ -90,11 +101,11 @@ final class TableDraft {
         best.previous.next = best.next;
         best.next.previous = best.previous;
         size--;
+        return fits;
     }
 
-    /** The value outweighs both neighbours. */
-    private static int likeness(Entry entry, KeyPlace place) {
-        return (entry.value == place.value() ? 3 : 0)
+    private int likeness(Entry entry, KeyPlace place, @Nullable Object value) {
+        return (entry.value == value || !(source.contents() instanceof MapCodec.Entries) ? SAME_VALUE : 0)
                 + (entry.previous.key == place.previous() ? 1 : 0)
                 + (entry.next.key == place.next() ? 1 : 0);
     }

@@ -69,6 +69,14 @@ public final class TableLog {
         log.tableChanges().complete(table, key, log);
     }
 
+    /** Called before {@link #changed} with the value that a function has computed for a key. */
+    public static void computed(KeyedTable table, @Nullable Object key, @Nullable Object value, UndoLog log) {
+        TableChange change = value == null ? null : log.tableChanges().pending(table, key, log);
+        if (change != null) {
+            change.computed = value;
+        }
+    }
+
     /** Copies the whole collection, once for each scope. */
     public static void copy(KeyedTable table, UndoLog log) {
         log.tableChanges().copying(table, log);
