@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * @param wovenMethods the number of woven methods in the library, excluding its tests
  */
 record SuiteRun(Form form, Outcomes outcomes, int wovenMethods, long seconds) {
-    private static final long LONGEST_MINUTES = 40;
+    /** Ends a run that hangs. The checkpointed forms of Collections and Math take more than half an hour. */
+    private static final long LONGEST_MINUTES = 90;
 
     /** Runs a suite to its end. Leaves results, rules, weave report and output in {@code target/suite/form}. */
     static SuiteRun of(Suite suite, Form form) throws IOException, InterruptedException {
