@@ -16,6 +16,8 @@
         <!-- Small methods in long loops: permits would take most of the time. -->
         <suite.forms>retry checkpointed_built</suite.forms>
         <suite.pointcut>within(org.apache.commons.math3..*) &amp;&amp; execution(* *(..))</suite.pointcut>
+        <!-- One checkpointed call of PolynomialFitterTest retains five million arrays, and more than 1 GB with their log. -->
+        <suite.options>-Xmx3g -XX:+UseSerialGC</suite.options>
     </properties>
 
     <dependencies>
