@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param wovenMethods the number of woven methods in the library, excluding its tests
  */
 record SuiteRun(Form form, Outcomes outcomes, int wovenMethods, long seconds) {
-    /** Ends a run that hangs. The checkpointed forms of Collections and Math take more than half an hour. */
+    /** Ends a run that hangs. The checkpointed form of Math takes half an hour on an idle core. */
     private static final long LONGEST_MINUTES = 90;
 
     /** Runs a suite to its end. Leaves results, rules, weave report and output in {@code target/suite/form}. */
