@@ -60,6 +60,30 @@ public class Twins {
         view.computeIfAbsent(b, key -> key.moveTo(9));
     }
 
+    /** The key iterator does not know the value of the entry that it removes. */
+    private void removeBesideNull() {
+        a.moveTo(5);
+        map.put(a, null);
+        map.keySet().removeIf(each -> each == a);
+    }
+
+    /** A lookup finds the other entry, which has the same value. */
+    private void setBesideSameValue() {
+        a.moveTo(5);
+        map.put(a, "old");
+        for (Map.Entry<Key, String> each : map.entrySet()) each.setValue("new");
+    }
+
+    /** The function stores nothing, and afterwards a lookup finds the other entry. */
+    private void computeNothing() {
+        b.moveTo(0);
+        map.put(b, null);
+        map.computeIfAbsent(b, key -> {
+            key.moveTo(3);
+            return null;
+        });
+    }
+
     /** Leaves a, b, a, b, so that the neighbours of x occur twice. */
     private void repeatNeighbours() {
         map.put(a, a.moveTo(5));
@@ -96,6 +120,11 @@ public class Twins {
         run("hashed", new HashMap<>(), each -> each.computeTwice(each.map));
         run("tree", new TreeMap<>(byId), each -> each.computeTwice(each.map));
         run("range", new TreeMap<>(byId), each -> each.computeTwice(((TreeMap<Key, String>) each.map).headMap(new Key("end", 99))));
+        for (Supplier<Map<Key, String>> each : List.<Supplier<Map<Key, String>>>of(() -> new HashMap<>(), () -> new TreeMap<>(byId))) {
+            run("iterator", each.get(), Twins::removeBesideNull);
+            run("entry", each.get(), Twins::setBesideSameValue);
+            run("null", each.get(), Twins::computeNothing);
+        }
         run("linked", new LinkedHashMap<>(), Twins::repeatNeighbours);
         run("unknown", new LinkedHashMap<>(), Twins::removeNeighbour);
         run("enclosing", new LinkedHashMap<>(), Twins::failNested);

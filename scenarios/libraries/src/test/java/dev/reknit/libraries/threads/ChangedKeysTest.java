@@ -62,6 +62,12 @@ class ChangedKeysTest {
                         "hashed: {a=old, x=old, b=old}[]",
                         "tree: {a=old, x=old, b=old}[]",
                         "range: {a=old, x=old, b=old}[]",
+                        "iterator: {a=old, x=old, b=old}[]",
+                        "entry: {a=old, x=old, b=old}[]",
+                        "null: {a=old, x=old, b=old}[]",
+                        "iterator: {a=old, x=old, b=old}[]",
+                        "entry: {a=old, x=old, b=old}[]",
+                        "null: {a=old, x=old, b=old}[]",
                         "linked: {a=old, x=old, b=old}[]",
                         "unknown: reported",
                         "enclosing: reported");

@@ -30,11 +30,6 @@ final class LinkedKeys<K, V> extends KeyedTable {
     }
 
     @Override
-    public boolean isLinked() {
-        return true;
-    }
-
-    @Override
     public @Nullable KeyPlace locate(@Nullable Object key) {
         Link<K, V> link = chain.find(key);
         Object stored = link == null ? key : link.key;

@@ -6,6 +6,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
+import dev.reknit.runtime.state.keys.KeyPlace;
 import dev.reknit.runtime.state.keys.KeyedTable;
 import dev.reknit.runtime.state.keys.TableLog;
 import java.util.Collection;
@@ -121,7 +122,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Called after an operation for which a key was saved, also if it has changed nothing. */
     final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
         if (mutableKeys != null && log != null) {
-            TableLog.changed(mutableKeys, key, log);
+            TableLog.changed(mutableKeys, key, KeyPlace.NONE, log);
         }
     }
 
@@ -247,8 +248,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     void remove(@Nullable Object key, Iterator<?> iterator) {
         UndoLog log = UndoLog.current(collection());
         if (log != null && mutableKeys != null && hasUnstableKeys()) {
-            TableLog.saveStored(
-                    mutableKeys, key, /* value= */ null, log); // A map is copied, since the value is unknown.
+            TableLog.saveStored(mutableKeys, key, KeyPlace.NONE, log); // A map is copied, since the value is unknown.
         } else if (log != null) {
             saveBeforeRemoval(key, log);
         }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.keys.KeyPlace;
 import dev.reknit.runtime.state.keys.KeyedTable;
 import dev.reknit.runtime.state.keys.TableLog;
 import java.util.Map;
@@ -147,6 +148,18 @@ abstract class OrderedContents<K> extends SpliceSource {
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
         noteOutcome(key, log);
+        announceWrite(key, log);
+    }
+
+    /** Like {@link #reportWrite}, for an operation that has stored a value. */
+    final void reportStored(K key, @Nullable Object value, @Nullable UndoLog log) {
+        if (mutableKeys != null && log != null) {
+            TableLog.changed(mutableKeys, key, value, log);
+        }
+        announceWrite(key, log);
+    }
+
+    private void announceWrite(@Nullable Object key, @Nullable UndoLog log) {
         noteWriter(collection, log);
         if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
             Keeper.written(collection, key);
@@ -156,7 +169,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Called after an operation for which a key was saved, also if it has changed nothing. */
     final void noteOutcome(@Nullable Object key, @Nullable UndoLog log) {
         if (mutableKeys != null && log != null) {
-            TableLog.changed(mutableKeys, key, log);
+            TableLog.changed(mutableKeys, key, KeyPlace.NONE, log);
         }
     }
 
@@ -210,7 +223,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** Logs an entry that is changed or removed without a lookup. {@code value} is null if it is not known. */
+    /** Logs an entry that is changed or removed without a lookup. {@code value} is null in a set. */
     final void saveBeforeChangeOfStored(K key, @Nullable Object value, @Nullable UndoLog log) {
         if (log != null && mutableKeys != null && Births.logs(collection, log)) {
             TableLog.saveStored(mutableKeys, key, value, log);
@@ -299,10 +312,11 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Reports an operation whose function has computed the value for a key. Tracks that value, and returns it. */
     final <V> @Nullable V reportComputed(boolean isChanged, K key, @Nullable V value, @Nullable UndoLog log) {
-        if (mutableKeys != null && log != null) {
-            TableLog.computed(mutableKeys, key, value, log);
+        if (value != null) {
+            reportStored(key, value, log);
+        } else {
+            report(isChanged, key, log);
         }
-        report(isChanged, key, log);
         noteValue(key, value);
         return trackReturned(value);
     }

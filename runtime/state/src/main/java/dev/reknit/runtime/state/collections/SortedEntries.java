@@ -91,7 +91,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             UndoLog log = UndoLog.current(contents.collection());
             contents.saveBeforeChangeOfStored(entry.getKey(), entry.getValue(), log);
             V old = entry.setValue(value);
-            contents.reportWrite(entry.getKey(), log);
+            contents.reportStored(entry.getKey(), value, log);
             return contents.trackReturned(old);
         }
 

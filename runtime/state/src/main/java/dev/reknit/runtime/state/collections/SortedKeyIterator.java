@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.keys.KeyPlace;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class SortedKeyIterator<E> implements Iterator<E> {
     public void remove() {
         UndoLog log = UndoLog.current(contents.collection());
         if (removable) { // Otherwise the JDK's iterator throws below.
-            contents.saveBeforeChangeOfStored(last, /* value= */ null, log);
+            contents.saveBeforeChangeOfStored(last, KeyPlace.NONE, log);
         }
         keys.remove();
         contents.reportWrite(last, log);

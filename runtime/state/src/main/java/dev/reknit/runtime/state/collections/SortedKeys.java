@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.keys.KeyPlace;
 import java.io.Serializable;
 import java.util.AbstractSet;
 import java.util.Comparator;
@@ -110,7 +111,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E pollLogged(E next, boolean first) {
         UndoLog log = UndoLog.current(contents.collection());
-        contents.saveBeforeChangeOfStored(next, /* value= */ null, log);
+        contents.saveBeforeChangeOfStored(next, KeyPlace.NONE, log);
         E polled = first ? view.pollFirst() : view.pollLast();
         contents.reportWrite(next, log);
         return contents.trackReturned(polled);

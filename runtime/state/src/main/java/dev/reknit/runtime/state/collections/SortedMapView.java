@@ -40,7 +40,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current(contents.collection());
         saveBeforePut(key, log);
         V old = view.put(key, value);
-        contents.reportWrite(key, log);
+        contents.reportStored(key, value, log);
         return contents.trackReturned(old);
     }
 

@@ -232,8 +232,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
         int sizeBefore = size();
         V value = super.computeIfAbsent(key, mapping);
-        if (log != null && entries.mutableKeys != null) {
-            TableLog.computed(entries.mutableKeys, key, value, log);
+        if (value != null && log != null && entries.mutableKeys != null) {
+            TableLog.changed(entries.mutableKeys, key, value, log);
         }
         resizeIfPending(key, sizeBefore);
         entries.reportAdded(key, sizeBefore, size(), log);

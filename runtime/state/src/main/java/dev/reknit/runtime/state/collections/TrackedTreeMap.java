@@ -114,7 +114,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current(this);
         contents.saveBeforePut(key, log);
         V old = super.put(key, value);
-        contents.reportWrite(key, log);
+        contents.reportStored(key, value, log);
         return contents.trackReturned(old);
     }
 
@@ -190,7 +190,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.saveBeforeChange(key, log);
         int before = size();
         V value = super.computeIfPresent(key, trackingOldValue(function));
-        return contents.reportComputed(value != null || size() != before, key, value, log);
+        return contents.reportComputed(size() != before, key, value, log);
     }
 
     @Override

@@ -64,11 +64,6 @@ public abstract class KeyedTable {
     /** Returns the number of keys. */
     public abstract int size();
 
-    /** Returns whether the order of the entries is independent of their keys. */
-    public boolean isLinked() {
-        return false;
-    }
-
     /** Returns whether the place of a key is given by its neighbours, and not by its hash code. */
     public boolean isSorted() {
         return false;

@@ -80,9 +80,9 @@ public final class TableChange {
 
     private int growth;
 
-    /** The result of a function that may have changed the key, so that no lookup finds it; otherwise {@link KeyPlace#NONE}. */
+    /** The value that the operation has stored, which a lookup may not find; {@link KeyPlace#NONE} if none is known. */
     @Nullable
-    Object computed = KeyPlace.NONE;
+    Object stored = KeyPlace.NONE;
 
     /** Whether there is nothing to undo or to save, since the key is back at its place. */
     boolean isCancelled;
@@ -127,7 +127,9 @@ public final class TableChange {
 
     /** Returns whether a later place accounts for the whole change. It does not if the operation has changed the key. */
     private boolean explains(KeyPlace later) {
-        return isFoundAgain(later) && growth == Boolean.compare(later.isPresent(), before.isPresent());
+        return isFoundAgain(later)
+                && growth == Boolean.compare(later.isPresent(), before.isPresent())
+                && (stored == KeyPlace.NONE || stored == later.value());
     }
 
     private boolean isFoundAgain(KeyPlace later) {
@@ -143,11 +145,9 @@ public final class TableChange {
         TableDraft draft = all.draft(table);
         int added = isComplete ? growth : draft.size() - sizeBefore;
         if (before.isPresent() ? added >= 0 : added > 0) {
-            KeyPlace place = after != null && after.isPresent() && after.key() == before.key() ? after : before;
-            Object value = computed == KeyPlace.NONE && place.isPresent() ? place.value() : computed;
-            if (!draft.remove(place, value, table.isLinked())) {
-                all.doubt(table);
-            }
+            KeyPlace place = after != null && explains(after) ? after : before;
+            draft.remove(
+                    place, stored == KeyPlace.NONE && place.isPresent() ? place.value() : stored, table.isSorted());
         }
         if (before.isPresent()) {
             draft.insert(before);

@@ -21,8 +21,7 @@ public final class TableChanges {
 
     private static final int KEYS_PER_CHANGE = 4;
 
-    private static final String TWICE =
-            "it has held one key object twice, so an entry may have another value or position; remove a key before you change it";
+    private static final String TWICE = "it has held one key object twice; remove a key before you change it";
 
     /** By collection. */
     private final Map<Object, Use> uses = new IdentityHashMap<>(2);
@@ -51,7 +50,7 @@ public final class TableChanges {
         /** Whether the copy stems from a draft, whose order is outdated if a key or another thread has changed it. */
         boolean isFromDraft;
 
-        /** Whether the draft may have confused two entries with one key object. */
+        /** See {@link TableDraft#isInDoubt}. */
         boolean isInDoubt;
 
         Use(KeyedTable table) {
@@ -97,21 +96,12 @@ public final class TableChanges {
         return change != null && !change.isComplete && change.before.isSame(place);
     }
 
-    /** Returns the change that the running operation on a key has logged, if any. */
-    @Nullable
-    TableChange pending(KeyedTable table, @Nullable Object key, UndoLog log) {
+    void complete(KeyedTable table, @Nullable Object key, @Nullable Object stored, UndoLog log) {
         Use use = find(table.collection());
         TableChange change = use == null ? null : use.newest;
-        return change != null && !change.isComplete && change.given == key && change.stamp == log.epoch()
-                ? change
-                : null;
-    }
-
-    void complete(KeyedTable table, @Nullable Object key, UndoLog log) {
-        TableChange change = pending(table, key, log);
-        if (change != null) {
+        if (use != null && change != null && !change.isComplete && change.given == key && change.stamp == log.epoch()) {
+            change.stored = stored;
             change.complete(log);
-            Use use = of(table);
             while (use.newest != null && use.newest.isCancelled) {
                 use.newest = use.newest.older;
             }
@@ -138,10 +128,6 @@ public final class TableChanges {
     /** Keeps later changes from cancelling one that is undone. */
     void forgetNewest(KeyedTable table) {
         of(table).newest = null;
-    }
-
-    void doubt(KeyedTable table) {
-        of(table).isInDoubt = true;
     }
 
     boolean hasDraft(KeyedTable table) {
@@ -202,6 +188,7 @@ public final class TableChanges {
         Saved<?, ?> tree = use.table.isSorted() ? copy.copyAgain() : null;
         copy.write();
         use.isFromDraft |= use.draft != null;
+        use.isInDoubt |= use.draft != null && use.draft.isInDoubt;
         use.copy = copy;
         use.draft = null;
         use.isRefilled = true;

@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.codecs.MapCodec;
 import dev.reknit.runtime.state.codecs.Saved;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * and its neighbours then tell the entries apart.
  */
 final class TableDraft {
-    /** The value outweighs both neighbours, which count 1 each. */
-    private static final int SAME_VALUE = 3;
-
     private final Saved<?, ?> source;
     private final Map<@Nullable Object, @Nullable Entry> byKey = new IdentityHashMap<>();
 
@@ -22,6 +20,9 @@ final class TableDraft {
     private final Entry end = new Entry(KeyPlace.NONE, null);
 
     private int size;
+
+    /** Whether two entries with one key object may have been confused. Complete after {@link #toCopy}. */
+    boolean isInDoubt;
 
     private static final class Entry {
         final @Nullable Object key;
@@ -32,6 +33,9 @@ final class TableDraft {
         /** Another entry with the same key object. */
         @Nullable
         Entry twin;
+
+        /** Whether it lies where the log has seen no entry. */
+        boolean isMisplaced;
 
         Entry(@Nullable Object key, @Nullable Object value) {
             this.key = key;
@@ -72,17 +76,11 @@ final class TableDraft {
         size++;
     }
 
-    /**
-     * Removes the entry that is most like a place.
-     *
-     * @param value its value, or {@link KeyPlace#NONE} if that is unknown
-     * @param isLinked whether the neighbours matter, since the refill will keep this order
-     * @return false if the key occurs twice, and neither entry fits
-     */
-    boolean remove(KeyPlace place, @Nullable Object value, boolean isLinked) {
+    /** Removes the entry that is most like a place. An unknown value is given as {@link KeyPlace#NONE}. */
+    void remove(KeyPlace place, @Nullable Object value, boolean isSorted) {
         Entry first = byKey.get(place.key());
         if (first == null) {
-            return true;
+            return;
         }
         Entry best = first;
         Entry referrer = null;
@@ -92,7 +90,14 @@ final class TableDraft {
                 referrer = each;
             }
         }
-        boolean fits = first.twin == null || likeness(best, place, value) >= (isLinked ? SAME_VALUE + 2 : SAME_VALUE);
+        isInDoubt |= first.twin != null && !hasValue(best, value);
+        boolean isChecked = first.twin != null && !isSorted && place.previous() != KeyPlace.NONE;
+        for (Entry each = best.previous;
+                isChecked && each != end && each.key != place.previous();
+                each = each.previous) {
+            each.isMisplaced = true;
+            isChecked = Objects.requireNonNull(byKey.get(each.key)).twin == null; // A twin ends the run.
+        }
         if (referrer == null) {
             byKey.put(best.key, best.twin);
         } else {
@@ -101,11 +106,15 @@ final class TableDraft {
         best.previous.next = best.next;
         best.next.previous = best.previous;
         size--;
-        return fits;
     }
 
+    private boolean hasValue(Entry entry, @Nullable Object value) {
+        return entry.value == value || !(source.contents() instanceof MapCodec.Entries);
+    }
+
+    /** The value outweighs both neighbours. */
     private int likeness(Entry entry, KeyPlace place, @Nullable Object value) {
-        return (entry.value == value || !(source.contents() instanceof MapCodec.Entries) ? SAME_VALUE : 0)
+        return (hasValue(entry, value) ? 3 : 0)
                 + (entry.previous.key == place.previous() ? 1 : 0)
                 + (entry.next.key == place.next() ? 1 : 0);
     }
@@ -118,6 +127,7 @@ final class TableDraft {
         for (int i = 0; i < size; i++, each = each.next) {
             keys[i] = each.key;
             values[i] = each.value;
+            isInDoubt |= each.isMisplaced;
         }
         return source.with(source.contents() instanceof MapCodec.Entries ? new MapCodec.Entries(keys, values) : keys);
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.keys;
 
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,10 +38,13 @@ public final class TableLog {
         save(table, key, placeToLog(table, key, log), log);
     }
 
-    /** Called before a change that reaches an entry without a lookup, as an iterator does. */
+    /** Called before a change that reaches an entry without a lookup, as an iterator does. An unknown value is {@link KeyPlace#NONE}. */
     public static void saveStored(KeyedTable table, @Nullable Object key, @Nullable Object value, UndoLog log) {
         KeyPlace place = placeToLog(table, key, log);
-        boolean isFound = place != null && place.isPresent() && place.key() == key && place.value() == value;
+        boolean isFound = place != null
+                && place.isPresent()
+                && place.key() == key
+                && (place.value() == value || !(table.collection() instanceof Map));
         save(table, key, isFound ? place : null, log);
     }
 
@@ -64,17 +68,9 @@ public final class TableLog {
                 : null;
     }
 
-    /** Called after the operation for which a key was saved, whether or not that has changed anything. */
-    public static void changed(KeyedTable table, @Nullable Object key, UndoLog log) {
-        log.tableChanges().complete(table, key, log);
-    }
-
-    /** Called before {@link #changed} with the value that a function has computed for a key. */
-    public static void computed(KeyedTable table, @Nullable Object key, @Nullable Object value, UndoLog log) {
-        TableChange change = value == null ? null : log.tableChanges().pending(table, key, log);
-        if (change != null) {
-            change.computed = value;
-        }
+    /** Called after the operation for which a key was saved, with the value that it has stored, or {@link KeyPlace#NONE}. */
+    public static void changed(KeyedTable table, @Nullable Object key, @Nullable Object stored, UndoLog log) {
+        log.tableChanges().complete(table, key, stored, log);
     }
 
     /** Copies the whole collection, once for each scope. */
