@@ -223,7 +223,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** Logs an entry that is changed or removed without a lookup. {@code value} is null in a set. */
+    /** Logs an entry that is changed or removed without a lookup. An unknown value is {@link KeyPlace#NONE}. */
     final void saveBeforeChangeOfStored(K key, @Nullable Object value, @Nullable UndoLog log) {
         if (log != null && mutableKeys != null && Births.logs(collection, log)) {
             TableLog.saveStored(mutableKeys, key, value, log);
