@@ -91,12 +91,8 @@ final class TableDraft {
             }
         }
         isInDoubt |= first.twin != null && !hasValue(best, value);
-        boolean isChecked = first.twin != null && !isSorted && place.previous() != KeyPlace.NONE;
-        for (Entry each = best.previous;
-                isChecked && each != end && each.key != place.previous();
-                each = each.previous) {
-            each.isMisplaced = true;
-            isChecked = Objects.requireNonNull(byKey.get(each.key)).twin == null; // A twin ends the run.
+        if (first.twin != null && !isSorted && place.previous() != KeyPlace.NONE) {
+            markMisplaced(best, place.previous());
         }
         if (referrer == null) {
             byKey.put(best.key, best.twin);
@@ -106,6 +102,16 @@ final class TableDraft {
         best.previous.next = best.next;
         best.next.previous = best.previous;
         size--;
+    }
+
+    /** Marks the entries between an entry and its logged predecessor, up to the first whose key occurs twice. */
+    private void markMisplaced(Entry entry, @Nullable Object predecessor) {
+        for (Entry each = entry.previous; each != end && each.key != predecessor; each = each.previous) {
+            each.isMisplaced = true;
+            if (Objects.requireNonNull(byKey.get(each.key)).twin != null) {
+                return;
+            }
+        }
     }
 
     private boolean hasValue(Entry entry, @Nullable Object value) {
