@@ -9,7 +9,7 @@
 
     <artifactId>reknit-scenarios-releases</artifactId>
     <name>Reknit: fixtures of releases</name>
-    <description>Opens the data and runs the woven classes of earlier releases.</description>
+    <description>Opens the data of earlier releases.</description>
 
     <properties>
         <smoke.phase>${verify.phase}</smoke.phase>

@@ -81,7 +81,7 @@ final class ReleasedStore {
         }
     }
 
-    static List<Integer> everydays(Classes classes) {
+    private static List<Integer> everydays(Classes classes) {
         return IntStream.range(0, classes.everyday().objects()).boxed().toList();
     }
 
@@ -119,7 +119,7 @@ final class ReleasedStore {
         return steps;
     }
 
-    static boolean isInItsLog(Program.Use use) {
+    private static boolean isInItsLog(Program.Use use) {
         return use.isJournaled() && !NOT_IN_ITS_LOG.matcher(use.text()).find();
     }
 

@@ -1,8 +1,6 @@
 package dev.reknit.programs;
 
-import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.util.Objects;
 
 /**
  * The sample classes in each form.
@@ -47,19 +45,5 @@ record Version(Classes plain, Classes woven, Classes next, boolean isVerified) {
         return this == OF_THIS_BUILD
                 ? plan
                 : plan.with(plain.everyday(), use -> !use.text().endsWith(Program.Use.UNREPLAYABLE));
-    }
-
-    /** As the first release wove them. */
-    static Version released() {
-        return new Version(Classes.in(resource("plain.jar")), Classes.in(resource("woven.jar")));
-    }
-
-    private static Path resource(String name) {
-        try {
-            return Path.of(Objects.requireNonNull(Version.class.getResource("/released/" + name))
-                    .toURI());
-        } catch (URISyntaxException impossible) {
-            throw new AssertionError(impossible);
-        }
     }
 }

@@ -88,9 +88,6 @@ public final class Console {
             case "sessions" -> sessions().list();
             case "lead" -> done(() -> Cluster.of("default").lead(with[0]));
             case "get", "set" -> register(with);
-            case "policies" -> new Policies().run();
-            case "classified" -> new Classified().run();
-            case "tuned" -> new Tuned().run();
             case "join" -> done(() -> directory().join(with[0]));
             case "leave" -> done(() -> Directory.leave(directory(), with[0]));
             case "directory" -> directory() + "\n" + Carts.list();
@@ -106,7 +103,6 @@ public final class Console {
             case "send" -> Approvals.send(with[0], with[1], with[2]);
             case "approval" -> String.valueOf(Approvals.find(with[0]).await(Duration.ofMinutes(5)));
             case "approval-state" -> Approvals.find(with[0]).state();
-            case "named" -> new Named().run();
             case "title" -> Checkpoints.get(Catalog.class, with[0]).add(with[1]);
             case "catalogs" -> Catalog.list();
             case "serve-returns" -> done(() -> Workflows.serve(Returns.class));
@@ -122,10 +118,6 @@ public final class Console {
             case "batch-result" -> String.valueOf(Batches.find().await(Duration.ofMinutes(5)));
             case "file-activity" -> Batches.activityOf(with[0]);
             case "approve" -> Workflows.send("file", with[0], "action", "approve");
-            case "remote" -> new Remote().run();
-            case "lookups" -> new Lookups().run();
-            case "book-rooms" -> Bookings.book(Checkpoints.get(Bookings.class, with[0]));
-            case "rooms" -> Checkpoints.get(Bookings.class, with[0]).toString();
             case "shelve" -> done(() -> Checkpoints.get(Shelf.class, with[0]).add(with[1]));
             case "shelf" -> Checkpoints.get(Shelf.class, with[0]).describe();
             case "serve-deliveries" -> done(() -> Workflows.serve(Deliveries.class));
@@ -141,7 +133,6 @@ public final class Console {
             case "starve" -> done(() -> Edits.starve(with[0]));
             case "index-status" -> Edits.status(with[0]);
             case "stockroom" -> Stockroom.run(with[0]);
-            case "browse" -> Browser.run();
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

@@ -1,7 +1,5 @@
 package com.acme.released;
 
-import static com.acme.released.Policies.outcome;
-
 import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
@@ -11,6 +9,7 @@ import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -123,5 +122,13 @@ public final class Repairs {
     static void refund(String order) {
         Orders.record(order, "refund");
         throw new IllegalStateException("outage");
+    }
+
+    private static String outcome(Callable<String> call) {
+        try {
+            return call.call();
+        } catch (Exception e) {
+            return e.getClass().getSimpleName();
+        }
     }
 }

@@ -20,9 +20,9 @@ class BatchesTest {
     Path folder;
 
     @SinceCbcd321e
-    void store_isContinuedByClassesOfTheRelease_andThenOfThisBuild(Release release) throws IOException {
+    void store_isContinuedAndOpenedAgain(Release release) throws IOException {
         release.unpack("batches", folder);
-        try (Application application = new Application(release.wovenClasses(), folder)) {
+        try (Application application = new Application(Release.THIS_BUILD, folder)) {
             checkRankings(application);
             completeBatch(application);
         }

@@ -24,9 +24,9 @@ class CatalogsTest {
     Path folder;
 
     @Since5b2a88de
-    void store_isContinuedByClassesOfTheRelease_andThenOfThisBuild(Release release) throws IOException {
+    void store_isContinuedAndOpenedAgain(Release release) throws IOException {
         release.unpack("catalogs", folder);
-        String written = checkAndWrite(release, release.wovenClasses());
+        String written = checkAndWrite(release);
         try (Application application = new Application(Release.THIS_BUILD, folder)) {
             assertThat(application.run("reknit verify reknit-store", "catalogs"))
                     .isEqualTo(written);
@@ -40,19 +40,19 @@ class CatalogsTest {
         try (PostgresServer server = new PostgresServer()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
-            checkAndWrite(release, Release.THIS_BUILD, Setup.database(true));
+            checkAndWrite(release, Setup.database(true));
         }
     }
 
     @Since5b2a88de
     void copyOfASharedStore_isContinued(Release release) throws IOException {
         release.unpack("catalogs", folder);
-        checkAndWrite(release, Release.THIS_BUILD, "store.default.folder=copy");
+        checkAndWrite(release, "store.default.folder=copy");
     }
 
     /** Returns the catalogs after further calls. */
-    private String checkAndWrite(Release release, String classes, String... settings) throws IOException {
-        try (Application application = new Application(classes, folder, settings)) {
+    private String checkAndWrite(Release release, String... settings) throws IOException {
+        try (Application application = new Application(Release.THIS_BUILD, folder, settings)) {
             assertThat(application.run("catalogs")).isEqualTo(release.expected("catalogs"));
             completeRuns(application);
             String written = application.run("title saved bb", "title logged bb", "catalogs");

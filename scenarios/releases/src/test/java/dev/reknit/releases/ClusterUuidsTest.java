@@ -2,7 +2,6 @@ package dev.reknit.releases;
 
 import static dev.reknit.releases.Uuids.isPredictable;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,13 +17,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster generates strong (unpredictable) UUIDs as soon as all of its members can, and never goes back. */
+/** A new cluster generates strong (unpredictable) UUIDs. {@link StoredDataTest} has the clusters of releases. */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
 class ClusterUuidsTest {
-    /** Names a class path with the jars of release 3702339 and its {@code woven.jar}. */
-    private static final String RELEASED = "releasedClassPath";
-
     private final Map<String, Application> members = new HashMap<>();
     private final List<Integer> ports = Setup.freePorts();
 
@@ -46,40 +42,11 @@ class ClusterUuidsTest {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void newCluster_isStrongFromItsFirstCallAndAfterARestartWithoutOneMember() throws IOException {
-        restart(Release.THIS_BUILD, "a", "b", "c");
+        restart("a", "b", "c");
         assertThat(isPredictable(logIn("b"))).isFalse();
         members.remove("c").close();
-        restart(Release.THIS_BUILD, "a", "b");
+        restart("a", "b");
         assertThat(isPredictable(logIn("a"))).isFalse();
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = RELEASED, matches = ".+")
-    void rollingUpgrade_switchesAfterTheLastMember() throws IOException {
-        String released = System.getProperty(RELEASED);
-        restart(released, "a", "b", "c");
-        assertThat(isPredictable(logIn("a"))).isTrue();
-        restart(Release.THIS_BUILD, "a");
-        assertThat(isPredictable(logIn("a"))).isTrue();
-        restart(Release.THIS_BUILD, "b");
-        members.get("a").run("lead a", "count 60");
-        assertThat(isPredictable(logIn("c"))).isTrue();
-
-        // An old member that has lost its folder catches up from a new leader.
-        members.remove("c").close();
-        Freeze.delete(folder.resolve("reknit-store/replica-c"));
-        assertThat(isPredictable(logIn("b"))).isTrue();
-        restart(released, "c");
-        assertThat(isPredictable(logIn("a"))).isTrue();
-
-        restart(Release.THIS_BUILD, "c");
-        for (int left = 2_000; isPredictable(logIn("c")); left--) {
-            assertThat(left).isPositive();
-        }
-        assertThatThrownBy(() -> restart(released, "c"))
-                .hasMessageFindingMatch("entry of kind 11|snapshot is of version 6");
-        members.remove("c").close();
-        assertThat(isPredictable(logIn("b"))).isFalse();
     }
 
     /** Makes a call on one member, and checks that all computed the same result. */
@@ -91,10 +58,10 @@ class ClusterUuidsTest {
         return inputs;
     }
 
-    private void restart(String classPath, String... names) throws IOException {
+    private void restart(String... names) throws IOException {
         Stream.of(names).filter(members::containsKey).map(members::get).forEach(Application::close);
         for (String name : names) {
-            members.put(name, new Application(classPath, folder, Setup.member(name, ports)));
+            members.put(name, new Application(Release.THIS_BUILD, folder, Setup.member(name, ports)));
             members.get(name).send("sessions");
         }
         for (String name : names) {

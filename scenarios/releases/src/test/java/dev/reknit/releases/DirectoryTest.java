@@ -17,19 +17,10 @@ class DirectoryTest {
     Path folder;
 
     @Since965233e2
-    void store_isContinuedByClassesOfThisBuild(Release release) throws IOException {
-        recover(release, Release.THIS_BUILD);
-    }
-
-    @Since965233e2
-    void store_isContinuedByClassesOfTheRelease(Release release) throws IOException {
-        recover(release, release.wovenClasses());
-    }
-
-    private void recover(Release release, String classes) throws IOException {
+    void store_isContinued(Release release) throws IOException {
         release.unpack("directory", folder);
         String written;
-        try (Application application = new Application(classes, folder)) {
+        try (Application application = new Application(Release.THIS_BUILD, folder)) {
             assertThat(application.run("reknit verify reknit-store", "directory"))
                     .isEqualTo(release.expected("directory"))
                     .contains("users [user0, zoe]")

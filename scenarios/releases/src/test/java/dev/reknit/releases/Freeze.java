@@ -3,23 +3,16 @@ package dev.reknit.releases;
 import static org.awaitility.Awaitility.await;
 
 import com.acme.released.Console;
-import dev.reknit.Journaled;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -58,8 +51,6 @@ public final class Freeze {
             Map.entry("shared-stockroom", freeze -> freeze.inSharedStore(freeze::stockroom)),
             Map.entry("deletion", Freeze::deletion));
 
-    private static final Pattern ANNOTATION_PACKAGES = Pattern.compile("dev/reknit/(preset/)?\\w+\\.class");
-
     private final Path folder = Files.createTempDirectory("reknit-fixture");
     private final Path target;
 
@@ -76,7 +67,6 @@ public final class Freeze {
         List<Path> existing = arguments[1].equals("all")
                 ? List.of()
                 : tree(target.resolve("..").normalize());
-        freezeClasses(target);
         for (Map.Entry<String, Kind> kind : KINDS.entrySet()) {
             if (existing.stream().noneMatch(each -> each.endsWith(kind.getKey() + ".zip"))) {
                 Freeze freeze = new Freeze(target);
@@ -84,26 +74,6 @@ public final class Freeze {
                 freeze.pack(kind.getKey());
             }
         }
-    }
-
-    private static void freezeClasses(Path target) throws Exception {
-        Files.copy(jarOf(Console.class), target.resolve("woven.jar"), StandardCopyOption.REPLACE_EXISTING);
-        List<String> annotations = new ArrayList<>();
-        try (FileSystem jar = FileSystems.newFileSystem(jarOf(Journaled.class))) {
-            for (Path each : tree(jar.getPath("dev"))) {
-                String name = each.toString().replace('/', '.').replaceFirst("\\.class$", "");
-                // The jar may be that of the command line, which has the runtime, too.
-                if (ANNOTATION_PACKAGES.matcher(each.toString()).matches()
-                        && Class.forName(name).isAnnotation()) {
-                    annotations.add(name);
-                }
-            }
-        }
-        Files.write(target.resolve("annotations.txt"), annotations);
-    }
-
-    private static Path jarOf(Class<?> type) throws URISyntaxException {
-        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
     /** Leaves a full checkpoint, an increment and an atomic call. */
@@ -400,7 +370,7 @@ public final class Freeze {
     }
 
     private void repairs(String... settings) throws IOException {
-        RepairsProcess.run("write", Release.THIS_BUILD, folder, settings);
+        RepairsProcess.run("write", folder, settings);
     }
 
     private void stockroom(String... settings) throws IOException {

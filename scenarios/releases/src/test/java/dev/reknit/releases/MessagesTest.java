@@ -19,15 +19,9 @@ class MessagesTest {
     Path folder;
 
     @Since965233e2
-    void messagesInAFolder_areReceivedByClassesOfThisBuild(Release release) throws IOException {
+    void messagesInAFolder_areReceived(Release release) throws IOException {
         release.unpack("messages", folder);
-        complete(Release.THIS_BUILD);
-    }
-
-    @Since965233e2
-    void messagesInAFolder_areReceivedByClassesOfTheRelease(Release release) throws IOException {
-        release.unpack("messages", folder);
-        complete(release.wovenClasses());
+        complete();
     }
 
     @Since965233e2
@@ -38,12 +32,12 @@ class MessagesTest {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             Setup.execute(server, "update reknit_lease set expires = 1 where expires > 0");
-            complete(Release.THIS_BUILD, Setup.database(true));
+            complete(Setup.database(true));
         }
     }
 
-    private void complete(String classes, String... settings) throws IOException {
-        try (Application application = new Application(classes, folder, settings)) {
+    private void complete(String... settings) throws IOException {
+        try (Application application = new Application(Release.THIS_BUILD, folder, settings)) {
             assertThat(application.run("serve-approvals", "send open vote ann")).isEqualTo("DUPLICATE");
             assertThat(application.run("send open vote bob")).isEqualTo("DUPLICATE");
             assertThat(application.run("send open veto eve", "send open close dan", "approval open"))

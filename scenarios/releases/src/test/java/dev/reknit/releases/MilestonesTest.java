@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -23,23 +23,25 @@ class MilestonesTest {
                 .isEqualTo(IntStream.rangeClosed(1, milestones.size()).boxed().toList());
     }
 
+    /** A release that adds no kind of data has no folder. */
     @Test
-    void fixtures_existForExactlyTheseReleases() throws Exception {
-        List<String> frozen = new ArrayList<>();
-        // The first release predates the application of this module.
-        if (Files.exists(Milestone.CHECKOUT.resolve("scenarios/programs/src/test/resources/released/woven.jar"))) {
-            frozen.add(milestones.get(0).commit());
-        }
-        // The copy in the build folder would still have a deleted fixture.
-        Freeze.tree(Milestone.CHECKOUT.resolve("scenarios/releases/src/test/resources/releases")).stream()
-                .filter(each -> each.endsWith("woven.jar"))
-                .forEach(
-                        each -> frozen.add(each.getName(each.getNameCount() - 2).toString()));
+    void fixtures_belongToTheseReleases() throws Exception {
+        assertThat(Release.frozen())
+                .map(Release::toString)
+                .isSubsetOf(milestones.stream().map(Milestone::commit).toList());
+    }
 
-        assertThat(frozen)
-                .as("the folders with a woven.jar in scenarios/releases")
-                .containsExactlyInAnyOrderElementsOf(
-                        milestones.stream().map(Milestone::commit).toList());
+    /** The first release predates the application of this module; {@code scenarios/programs} has its stores. */
+    @Test
+    void firstReleaseOfEachStoreFormat_hasAStore() {
+        // The copy in the build folder would still have a deleted fixture.
+        Path fixtures = Milestone.CHECKOUT.resolve("scenarios/releases/src/test/resources/releases");
+        for (int i = 1; i < milestones.size(); i++) {
+            if (milestones.get(i).storeFormat() != milestones.get(i - 1).storeFormat()) {
+                assertThat(fixtures.resolve(milestones.get(i).commit()).resolve("store.zip"))
+                        .exists();
+            }
+        }
     }
 
     @Test

@@ -21,7 +21,7 @@ class PacksTest {
     void store_isRecoveredAndContinued(Release release) throws IOException {
         release.unpack("packs", folder);
         String written;
-        try (Application application = new Application(release.wovenClasses(), folder, Setup.compacted())) {
+        try (Application application = new Application(Release.THIS_BUILD, folder, Setup.compacted())) {
             assertThat(application.run("reknit verify reknit-store", "carts")).isEqualTo(release.expected("packs"));
             written = application.run("fill 100 " + "egg".repeat(500), "remove user9", "backup", "carts");
             assertThat(written).contains("user99 [tea, egg", "user90 2 ").doesNotContain("user9 ");

@@ -21,17 +21,17 @@ class QueuesTest {
     @TempDir
     Path folder;
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withQueues")
-    void store_isContinuedByClassesOfTheRelease(Release release) throws IOException {
+    void store_isContinued(Release release) throws IOException {
         release.unpack("queues", folder);
-        try (Application application = new Application(release.wovenClasses(), folder)) {
+        try (Application application = new Application(Release.THIS_BUILD, folder)) {
             application.run("reknit verify reknit-store");
             receiveAll(application);
         }
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withQueues")
     void sharedStore_isContinued(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());

@@ -1,6 +1,5 @@
 package dev.reknit.releases;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -31,7 +30,7 @@ record Release(Path folder) {
         }
     }
 
-    /** The releases that have packs, workflows and failure classification. */
+    /** The releases that have packs and workflows. */
     static List<Release> sinceFormat4() throws IOException, URISyntaxException {
         return all().stream().filter(each -> !each.toString().equals("3702339")).toList();
     }
@@ -48,14 +47,6 @@ record Release(Path folder) {
 
     static List<Release> sinceCbcd321e() throws IOException, URISyntaxException {
         return frozen().stream().filter(each -> each.has("batches")).toList();
-    }
-
-    /** The releases from 6694f5d6 on. Most kinds of data are only in the folder of the release that added them. */
-    static List<Release> since6694f5d6() throws IOException, URISyntaxException {
-        List<String> commits = Milestone.all().stream().map(Milestone::commit).toList();
-        return frozen().stream()
-                .filter(each -> commits.indexOf(each.toString()) >= commits.indexOf("6694f5d6"))
-                .toList();
     }
 
     static List<Release> withShelves() throws IOException, URISyntaxException {
@@ -80,15 +71,6 @@ record Release(Path folder) {
 
     private boolean has(String fixture) {
         return Files.exists(folder.resolve(fixture + ".zip"));
-    }
-
-    Path wovenJar() {
-        return folder.resolve("woven.jar");
-    }
-
-    /** The runtime of this build, and the application as the release wove it. */
-    String wovenClasses() {
-        return wovenJar() + File.pathSeparator + THIS_BUILD;
     }
 
     /** Returns a value that the release printed before it was killed. */

@@ -15,9 +15,9 @@ final class RepairsProcess {
     private RepairsProcess() {}
 
     /** Returns the lines of its output. Settings are properties without the prefix {@code reknit.}. */
-    static List<String> run(String command, String classPath, Path folder, String... settings) throws IOException {
+    static List<String> run(String command, Path folder, String... settings) throws IOException {
         ChildJvm jvm = ChildJvm.java()
-                .classPath(classPath)
+                .classPath(Release.THIS_BUILD)
                 .options(
                         "-Duser.dir=/proc/self/cwd",
                         "-Dorg.postgresql.pgservicefile=" + Setup.SERVICE_FILE,

@@ -31,21 +31,21 @@ class RepairsTest {
 
     @Test
     void storeOfThisBuild_isContinued() throws IOException {
-        RepairsProcess.run("write", Release.THIS_BUILD, folder);
-        finish(Release.THIS_BUILD);
+        RepairsProcess.run("write", folder);
+        finish();
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("releases")
-    void store_isContinuedByClassesOfTheRelease(Release release) throws IOException {
+    void store_isContinued(Release release) throws IOException {
         release.unpack("repairs", folder);
         try (Application operator = new Application(Release.THIS_BUILD, folder)) {
             operator.run("reknit verify reknit-store");
         }
-        finish(release.wovenClasses());
+        finish();
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("releases")
     void sharedStore_isContinued(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
@@ -53,15 +53,15 @@ class RepairsTest {
         try (PostgresServer server = new PostgresServer()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
-            finish(Release.THIS_BUILD, Setup.database(true));
+            finish(Setup.database(true));
         }
     }
 
-    private void finish(String classPath, String... settings) throws IOException {
+    private void finish(String... settings) throws IOException {
         Path effects = folder.resolve("effects.txt");
         String before = Files.readString(effects);
 
-        assertThat(RepairsProcess.run("finish", classPath, folder, settings))
+        assertThat(RepairsProcess.run("finish", folder, settings))
                 .containsExactly(
                         "IllegalStateException",
                         "north sold [tea, jam], logged [gin], printed [gin]",

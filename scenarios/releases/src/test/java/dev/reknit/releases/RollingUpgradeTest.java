@@ -23,9 +23,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A rolling upgrade of a cluster loses and repeats no call. The test kills and replaces one member of an earlier
- * release after the other, while the other two take calls. The property {@code releasedClassPath} names the class path
- * of 3702339 or a later release.
+ * A rolling upgrade of a cluster loses and repeats no call. The test kills and replaces one member of the last
+ * release after the other, while the other two take calls. The property {@code releasedClassPath} names the jars of
+ * that release, and the application as that release wove it.
  */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)

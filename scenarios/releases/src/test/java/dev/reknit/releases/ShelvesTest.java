@@ -27,9 +27,9 @@ class ShelvesTest {
 
     @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withShelves")
-    void store_isContinuedByClassesOfTheRelease_andThenOfThisBuild(Release release) throws IOException {
+    void store_isContinuedAndOpenedAgain(Release release) throws IOException {
         release.unpack("shelves", folder);
-        try (Application application = new Application(release.wovenClasses(), folder)) {
+        try (Application application = new Application(Release.THIS_BUILD, folder)) {
             checkAndExtendShelves(application);
             completeTours(application);
         }

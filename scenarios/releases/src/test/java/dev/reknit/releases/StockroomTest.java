@@ -22,36 +22,30 @@ class StockroomTest {
     private static final String CONTINUED = "north [tea, jam, oil, gin] 12 [t, j, o, g]"
             + " {gin=60 pieces 3, jam=48 pieces 3, oil=60 pieces 3, tea=0 pieces 3}";
 
-    private static String run(String classPath, Path folder, String command, String... settings) throws IOException {
-        try (Application application = new Application(classPath, folder, settings)) {
+    private static String run(Path folder, String command, String... settings) throws IOException {
+        try (Application application = new Application(Release.THIS_BUILD, folder, settings)) {
             return application.run(command);
         }
     }
 
     @Test
     void storeOfThisBuild_isShownAndContinued(@TempDir Path folder) throws IOException {
-        run(Release.THIS_BUILD, folder, "stockroom write");
+        run(folder, "stockroom write");
 
-        assertThat(run(Release.THIS_BUILD, folder, "reknit show reknit-store"))
+        assertThat(run(folder, "reknit show reknit-store"))
                 .contains("History (3)", "size = 9", "[2] = \"oil\"", "com.acme.released.Stockroom$Known.DOZENS");
-        assertThat(run(Release.THIS_BUILD, folder, "stockroom gin")).isEqualTo(CONTINUED);
+        assertThat(run(folder, "stockroom gin")).isEqualTo(CONTINUED);
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withStockroom")
-    void store_isContinuedByClassesOfTheRelease(Release release, @TempDir Path folder) throws IOException {
+    void store_isContinued(Release release, @TempDir Path folder) throws IOException {
         release.unpack("stockroom", folder);
 
-        assertThat(run(release.wovenClasses(), folder, "stockroom gin")).isEqualTo(CONTINUED);
+        assertThat(run(folder, "stockroom gin")).isEqualTo(CONTINUED);
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("dev.reknit.releases.Release#withStockroom")
-    void classOfTheReleaseThatOwnsItsState_isRestoredWhole(Release release, @TempDir Path folder) throws IOException {
-        assertThat(run(release.wovenClasses(), folder, "browse")).isEqualTo("[home]");
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withStockroom")
     void sharedStore_isContinued(Release release, @TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.isExpected());
@@ -60,8 +54,7 @@ class StockroomTest {
             Setup.connect(folder, database);
             Setup.execute(database, Files.readString(folder.resolve("tables.sql")));
 
-            assertThat(run(Release.THIS_BUILD, folder, "stockroom gin", Setup.database(true)))
-                    .isEqualTo(CONTINUED);
+            assertThat(run(folder, "stockroom gin", Setup.database(true))).isEqualTo(CONTINUED);
         }
     }
 }

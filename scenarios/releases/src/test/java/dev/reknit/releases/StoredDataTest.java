@@ -25,26 +25,16 @@ class StoredDataTest {
 
     @EachRelease
     @Tag("smoke")
-    void store_isRecoveredByClassesOfThisBuild(Release release) throws IOException {
-        recoverStore(release, Release.THIS_BUILD);
-    }
-
-    @RecentReleases
-    @SlowExcept(2)
-    void store_isRecoveredByClassesOfTheRelease(Release release) throws IOException {
-        recoverStore(release, release.wovenClasses());
-    }
-
-    private void recoverStore(Release release, String classes) throws IOException {
+    void store_isRecoveredAndContinued(Release release) throws IOException {
         release.unpack("store", folder);
         String written;
-        try (Application application = new Application(classes, folder, Setup.LOCKS)) {
+        try (Application application = start(Setup.LOCKS)) {
             application.run("reknit verify reknit-store");
             written = checkAndWrite(application, release.expected("store"));
             assertThat(application.run("audit")).isEqualTo("[rewarded ann 97]");
             assertThat(application.run("reknit log reknit-store")).contains("\"nut\"", "\"egg\"");
         }
-        try (Application application = new Application(classes, folder, Setup.LOCKS)) {
+        try (Application application = start(Setup.LOCKS)) {
             assertThat(application.run("state")).isEqualTo(written);
             for (String mail : List.of("jam", "oil", "rye", "fig", "nut", "egg")) {
                 assertThat(application.run("mail")).isEqualTo(mail);
@@ -156,7 +146,7 @@ class StoredDataTest {
     void cluster_recoversSnapshotsAndLaterEntries(Release release) throws IOException {
         release.unpack("cluster", folder);
         List<Integer> ports = RaftPorts.relocate(folder);
-        try (Application a = new Application(release.wovenClasses(), folder, Setup.member("a", ports));
+        try (Application a = start(Setup.member("a", ports));
                 Application b = start(Setup.member("b", ports));
                 Application c = start(Setup.member("c", ports))) {
             List<Application> members = List.of(a, b, c);

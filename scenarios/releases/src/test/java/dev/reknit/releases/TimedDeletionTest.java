@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TimedDeletionTest {
     private static final Instant BEFORE_THE_FIRST_FIXTURE = Instant.parse("2027-01-01T00:00:00Z");
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withDeletion")
     void store_hasTheTimeOfTheDeletion_andTheOtherObjects(Release release, @TempDir Path folder) throws IOException {
         release.unpack("deletion", folder);
@@ -32,7 +32,7 @@ class TimedDeletionTest {
         assertThat(timesOfDeletions(folder.resolve("reknit-store")))
                 .singleElement()
                 .matches(BEFORE_THE_FIRST_FIXTURE::isBefore);
-        try (Application application = new Application(release.wovenClasses(), folder)) {
+        try (Application application = new Application(Release.THIS_BUILD, folder)) {
             assertThat(application.run("reknit verify reknit-store", "state"))
                     .isEqualTo(release.expected("deletion"))
                     .contains("ann", "bob")

@@ -22,15 +22,12 @@ class UnfinishedRunsTest {
     Path folder;
 
     @SinceFormat4
-    @SlowExcept(1)
-    void runsInAFolder_areCompletedByClassesOfThisBuild(Release release) throws IOException {
-        completeInFolder(release, Release.THIS_BUILD);
-    }
-
-    @SinceFormat4
-    @SlowExcept(2)
-    void runsInAFolder_areCompletedByClassesOfTheRelease(Release release) throws IOException {
-        completeInFolder(release, release.wovenClasses());
+    @SlowExcept({1, 2})
+    void runsInAFolder_areCompleted(Release release) throws IOException {
+        release.unpack("runs", folder);
+        try (Application application = new Application(Release.THIS_BUILD, folder)) {
+            complete(application);
+        }
     }
 
     @SinceFormat4
@@ -48,13 +45,6 @@ class UnfinishedRunsTest {
                                 release.expected("shared").lines().toList());
                 complete(application);
             }
-        }
-    }
-
-    private void completeInFolder(Release release, String classes) throws IOException {
-        release.unpack("runs", folder);
-        try (Application application = new Application(classes, folder)) {
-            complete(application);
         }
     }
 
