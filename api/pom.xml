@@ -9,7 +9,7 @@
 
     <artifactId>reknit-api-check</artifactId>
     <name>Reknit: API compatibility check</name>
-    <description>Compares the artifacts with the signatures and the behaviour of earlier releases.</description>
+    <description>Compares the signatures of the API and the SPI with those of the last release.</description>
 
     <properties>
         <unit.phase>none</unit.phase>
@@ -153,14 +153,42 @@
                     </execution>
                 </executions>
             </plugin>
+            <!-- The signatures of the API and the SPI. A release records them as baselines/latest.jar. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <version>3.6.4</version>
+                <executions>
+                    <execution>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>java</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${japicmp.skip}</skip>
+                            <mainClass>dev.reknit.api.Baseline</mainClass>
+                            <arguments>
+                                <argument>${project.basedir}/..</argument>
+                                <argument>${project.build.directory}/current.jar</argument>
+                                <argument>${project.build.directory}/signatures.jar</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>com.github.siom79.japicmp</groupId>
                 <artifactId>japicmp-maven-plugin</artifactId>
                 <version>0.27.0</version>
                 <configuration>
+                    <oldVersion>
+                        <file>
+                            <path>${project.basedir}/baselines/latest.jar</path>
+                        </file>
+                    </oldVersion>
                     <newVersion>
                         <file>
-                            <path>${project.build.directory}/current.jar</path>
+                            <path>${project.build.directory}/signatures.jar</path>
                         </file>
                     </newVersion>
                     <parameter>
@@ -171,77 +199,21 @@
                         <ignoreMissingClassesByRegularExpressions>
                             <expression>(?!dev\.reknit\.).*</expression>
                         </ignoreMissingClassesByRegularExpressions>
-                        <postAnalysisScript>${project.basedir}/src/main/groovy/hidden-superclasses.groovy</postAnalysisScript>
+                        <postAnalysisScript>${project.basedir}/src/main/groovy/accepted-changes.groovy</postAnalysisScript>
                         <skipHtmlReport>true</skipHtmlReport>
                         <skipMarkdownReport>true</skipMarkdownReport>
                         <skipXmlReport>true</skipXmlReport>
                     </parameter>
                 </configuration>
                 <executions>
-                    <!-- Every type that this release exported, internal ones included. -->
                     <execution>
-                        <id>3702339</id>
                         <phase>package</phase>
                         <goals>
                             <goal>cmp</goal>
                         </goals>
-                        <configuration>
-                            <oldVersion>
-                                <file>
-                                    <path>${project.basedir}/baselines/3702339.jar</path>
-                                </file>
-                            </oldVersion>
-                        </configuration>
-                    </execution>
-                    <!-- The types of types.txt, as of the latest release. -->
-                    <execution>
-                        <id>latest</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>cmp</goal>
-                        </goals>
-                        <configuration>
-                            <oldVersion>
-                                <file>
-                                    <path>${project.basedir}/baselines/latest.jar</path>
-                                </file>
-                            </oldVersion>
-                        </configuration>
                     </execution>
                 </executions>
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <!-- Records the current signatures as baselines/latest.jar, after the check has passed. -->
-        <profile>
-            <id>baseline</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <version>3.6.3</version>
-                        <executions>
-                            <execution>
-                                <phase>package</phase>
-                                <goals>
-                                    <goal>java</goal>
-                                </goals>
-                                <configuration>
-                                    <mainClass>dev.reknit.api.Baseline</mainClass>
-                                    <arguments>
-                                        <argument>${project.basedir}/types.txt</argument>
-                                        <argument>${project.build.directory}/current.jar</argument>
-                                        <argument>${project.basedir}/baselines/latest.jar</argument>
-                                    </arguments>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -6,14 +6,12 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
-import net.bytebuddy.jar.asm.AnnotationVisitor;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -23,8 +21,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a jar with the signatures of the listed types and no code. It is small enough to be committed, so that the
- * compatibility check needs neither published artifacts nor the git history.
+ * Writes a jar with the signatures of the API and the SPI, without code and without internal members. It is small
+ * enough to be committed, so that the compatibility check needs neither published artifacts nor the Git history.
  */
 public final class Baseline {
     /** A fixed timestamp, so that the same signatures always produce the same jar. */
@@ -32,17 +30,20 @@ public final class Baseline {
 
     private final Map<String, ClassReader> classes = new HashMap<>();
     private final Map<String, byte[]> signatures = new TreeMap<>();
+    private final SupportedTypes supported;
+    private final InternalMembers internal;
 
-    private Baseline() {}
+    private Baseline(Path checkout) throws IOException {
+        supported = SupportedTypes.read(checkout.resolve("api/types.txt"));
+        internal = new InternalMembers(checkout, supported.tiers().keySet());
+    }
 
-    /** Writes the baseline. The arguments are the list of types, the jar with their classes, and the jar to write. */
+    /** Writes the baseline. The arguments are the checkout, the jar with its classes, and the jar to write. */
     public static void main(String[] arguments) throws IOException {
-        SupportedTypes supported = SupportedTypes.read(Path.of(arguments[0]));
-        Baseline baseline = new Baseline();
+        Baseline baseline = new Baseline(Path.of(arguments[0]));
         baseline.read(Path.of(arguments[1]));
         baseline.classes.values().stream()
-                .filter(each -> isAccessible(each.getAccess()))
-                .filter(each -> supported.lists(each.getClassName()))
+                .filter(each -> isAccessible(each.getAccess()) && baseline.isSupported(each.getClassName()))
                 .forEach(baseline::add);
         baseline.write(Path.of(arguments[2]));
     }
@@ -58,27 +59,20 @@ public final class Baseline {
         }
     }
 
-    private void add(ClassReader type) {
-        Set<String> internal = new HashSet<>();
-        type.accept(new InternalMembers(internal), ClassReader.SKIP_CODE);
-        if (internal.contains(InternalMembers.WHOLE_TYPE)) {
-            return;
-        }
-        ClassWriter writer = new ClassWriter(0);
-        type.accept(new AccessibleMembers(writer, internal), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
-        signatures.put(type.getClassName(), writer.toByteArray());
-        addIfPackagePrivate(type.getSuperName());
-        for (String each : type.getInterfaces()) {
-            addIfPackagePrivate(each);
-        }
+    private boolean isSupported(String type) {
+        return supported.lists(type) && !internal.hasType(type);
     }
 
-    /** Adds a supertype if it is package-private, because a public type inherits its public members. */
-    private void addIfPackagePrivate(String supertype) {
-        ClassReader type = classes.get(supertype);
-        if (type != null && !isAccessible(type.getAccess())) {
-            add(type);
-        }
+    /** Returns the type, or its nearest superclass that applications may name. */
+    private String visibleAncestor(String type) {
+        ClassReader own = classes.get(type);
+        return own == null || isSupported(type) ? type : visibleAncestor(own.getSuperName());
+    }
+
+    private void add(ClassReader type) {
+        ClassWriter writer = new ClassWriter(0);
+        type.accept(new SupportedMembers(writer, type.getClassName()), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
+        signatures.put(type.getClassName(), writer.toByteArray());
     }
 
     private void write(Path jar) throws IOException {
@@ -96,74 +90,42 @@ public final class Baseline {
         return (access & (Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED)) != 0;
     }
 
-    /** Collects the names and descriptors of the members that are annotated as {@code @Internal}. */
-    private static final class InternalMembers extends ClassVisitor {
-        static final String WHOLE_TYPE = "";
+    private final class SupportedMembers extends ClassVisitor {
+        private final String type;
 
-        private static final String INTERNAL = "Ldev/reknit/runtime/internal/Internal;";
-
-        private final Set<String> found;
-
-        InternalMembers(Set<String> found) {
-            super(Opcodes.ASM9);
-            this.found = found;
-        }
-
-        @Override
-        public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
-            return annotated(WHOLE_TYPE, type);
-        }
-
-        @Override
-        public FieldVisitor visitField(
-                int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
-            return new FieldVisitor(Opcodes.ASM9) {
-                @Override
-                public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
-                    return annotated(name + descriptor, type);
-                }
-            };
-        }
-
-        @Override
-        public MethodVisitor visitMethod(
-                int access, String name, String descriptor, @Nullable String signature, String @Nullable [] thrown) {
-            return new MethodVisitor(Opcodes.ASM9) {
-                @Override
-                public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
-                    return annotated(name + descriptor, type);
-                }
-            };
-        }
-
-        private @Nullable AnnotationVisitor annotated(String member, String annotation) {
-            if (annotation.equals(INTERNAL)) {
-                found.add(member);
-            }
-            return null;
-        }
-    }
-
-    private static final class AccessibleMembers extends ClassVisitor {
-        private final Set<String> internal;
-
-        AccessibleMembers(ClassVisitor next, Set<String> internal) {
+        SupportedMembers(ClassVisitor next, String type) {
             super(Opcodes.ASM9, next);
-            this.internal = internal;
+            this.type = type;
+        }
+
+        @Override
+        public void visit(
+                int version,
+                int access,
+                String name,
+                @Nullable String signature,
+                String superclass,
+                String[] interfaces) {
+            String[] visible = Stream.of(interfaces)
+                    .filter(each -> !classes.containsKey(each) || isSupported(each))
+                    .toArray(String[]::new);
+            super.visit(version, access, name, signature, visibleAncestor(superclass), visible);
         }
 
         @Override
         public @Nullable FieldVisitor visitField(
                 int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
-            return isAccessible(access) && !internal.contains(name + descriptor)
+            return isAccessible(access) && !internal.hasField(type, name)
                     ? super.visitField(access, name, descriptor, signature, value)
                     : null;
         }
 
+        /** Retains an internal method if it is abstract, because every implementation must have it. */
         @Override
         public @Nullable MethodVisitor visitMethod(
                 int access, String name, String descriptor, @Nullable String signature, String @Nullable [] thrown) {
-            return isAccessible(access) && !internal.contains(name + descriptor)
+            boolean required = (access & Opcodes.ACC_ABSTRACT) != 0;
+            return isAccessible(access) && (required || !internal.hasMethod(type, name, descriptor))
                     ? super.visitMethod(access, name, descriptor, signature, thrown)
                     : null;
         }

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The contents of {@code api/types.txt}: the types that applications, extensions and woven code may use, and the
- * internal types that a release exported.
+ * The contents of {@code api/types.txt}: the types that applications and extensions may use.
  *
  * @param tiers the tier of each listed top-level type, by qualified name
  */
@@ -18,7 +17,6 @@ public record SupportedTypes(Map<String, Tier> tiers) {
     public enum Tier {
         API,
         SPI,
-        LINKAGE,
         INTERNAL
     }
 
@@ -30,8 +28,11 @@ public record SupportedTypes(Map<String, Tier> tiers) {
                 continue;
             }
             String[] words = line.strip().split("\\s+", -1);
-            if (words.length != 2 || tiers.put(words[1], Tier.valueOf(words[0].toUpperCase(Locale.ROOT))) != null) {
-                throw new IOException(file + ": expected a tier and a type that is not listed yet, but found: " + line);
+            if (words.length != 2
+                    || !words[0].matches("api|spi")
+                    || tiers.put(words[1], Tier.valueOf(words[0].toUpperCase(Locale.ROOT))) != null) {
+                throw new IOException(
+                        file + ": expected api or spi, and a type that is not listed yet, but found: " + line);
             }
         }
         return new SupportedTypes(tiers);
@@ -42,7 +43,7 @@ public record SupportedTypes(Map<String, Tier> tiers) {
         return tiers.getOrDefault(topLevel(name), Tier.INTERNAL);
     }
 
-    /** Returns whether a type, or the type that encloses it, is listed in any tier. */
+    /** Returns whether a type, or the type that encloses it, belongs to the API or the SPI. */
     public boolean lists(String name) {
         return tiers.containsKey(topLevel(name));
     }

@@ -1,4 +1,4 @@
-/** The list of supported types and the baselines of the compatibility check. Start reading at {@link SupportedTypes}. */
+/** The list of supported types and the baseline of the compatibility check. Start reading at {@link SupportedTypes}. */
 @NullMarked
 package dev.reknit.api;
 

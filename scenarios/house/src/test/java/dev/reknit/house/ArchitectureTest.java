@@ -14,8 +14,6 @@ import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +99,7 @@ class ArchitectureTest {
                     WORKFLOW, "store: StepUnit", "values: Misuse SerializedFailure")
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    /** Values contain other values, so these two packages call back into three released classes of a higher layer. */
+    /** Values contain other values, so these two packages call back into three classes of a higher layer. */
     private static final DescribedPredicate<JavaClass> SERIALIZERS =
             resideInAnyPackage(ENCODING + ".serializer", ENCODING + ".jdk");
 
@@ -112,7 +110,7 @@ class ArchitectureTest {
     private static final String ACYCLIC =
             "dev[.]reknit[.](runtime[.](atomic|durable|encoding|journal)|cli|cluster|jdbc)[.].*";
 
-    /** Released classes, which must keep their names. Each counts as a class of a subpackage. */
+    /** Classes outside the subpackage of their layer. Each counts as a class of that subpackage. */
     private static final Map<String, String> RELEASED_ELSEWHERE = Stream.of(
                     releasedIn(
                             DURABLE,
@@ -556,7 +554,7 @@ class ArchitectureTest {
                 .hasSizeBetween(1, 70);
     }
 
-    /** The two released classes with barriers belong to the separation, and the lock of an object holds its history. */
+    /** The two classes with barriers belong to the separation, and the lock of an object holds its history. */
     @Test
     void separationOfThreads_isUsedOnlyThroughItsInterface() {
         String separation = STATE + "[.](threads[.].*|(UseLog|FieldWriters)([$].*)?)";
@@ -636,16 +634,7 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    @Test
-    void classesOutsideTheirPackage_areReleased() throws IOException {
-        assertThat(Files.readAllLines(House.root().resolve("api/types.txt")).stream()
-                        .map(line -> line.substring(line.indexOf(' ') + 1)))
-                .containsAll(RELEASED_ELSEWHERE.keySet().stream()
-                        .map(each -> each.split("[$]", -1)[0])
-                        .toList());
-    }
-
-    /** Returns the package that a class belongs to, which is its own unless it was released in another. */
+    /** Returns the package that a class belongs to, which is its own unless one of the two maps names another. */
     private static String placeOf(JavaClass type) {
         JavaClass element = type.getBaseComponentType();
         String outermost = element.getName().split("[$]", -1)[0];
@@ -662,7 +651,7 @@ class ArchitectureTest {
                         Stream.of(words).skip(1).map(name -> Map.entry(parent + "." + name, parent + "." + words[0])));
     }
 
-    /** Some classes of command logging were released in the package {@code journal}, and have to stay there. */
+    /** Some classes of command logging are in the package {@code journal}, so the rule names them. */
     @Test
     void redoPath_doesNotUseCommandLogging() {
         noClasses()

@@ -57,7 +57,7 @@ class ExamplesTest {
         Path classes = compile(pages.stream().flatMap(Examples::sources));
         assertThat(ApiBoundary.usedByClasses(classes)).isNotEmpty().allMatch(ApiBoundary::isDocumented);
         Path woven = weave(classes);
-        assertThat(ApiBoundary.usedByClasses(woven)).allMatch(ApiBoundary::isListed);
+        assertThat(ApiBoundary.usedByClasses(woven)).allMatch(ApiBoundary::isExported);
         test(woven);
         List<Program> programs =
                 pages.stream().flatMap(each -> each.programs().stream()).toList();
