@@ -1,5 +1,5 @@
 reknit:
-  defaults:
+  overrides:
     retry: { max-retrys: 5 }
     timeot: { value: 2s }
   metrix: { enabled: true }

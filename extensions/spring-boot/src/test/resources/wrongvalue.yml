@@ -1,5 +1,5 @@
 reknit:
-  defaults:
+  overrides:
     retry: { max-retries: many }
   methods:
     "[dev.reknit.spring.StartTest$Mirror/fetsh]": { retry: { max-retries: 2 } }

@@ -2,9 +2,6 @@ package dev.reknit;
 
 /** The reaction when a replayed {@link Journaled} call has different effects than the original call. */
 public enum OnDivergence {
-    /** An alias of {@link #LOG}. */
-    TELL,
-
     /** Fails recovery: the constructor throws {@link StateRecoveryException}, and the store stays unchanged. */
     REFUSE,
 

@@ -23,6 +23,10 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
     private static final String JSON = "--json";
     private static final String VERBOSE = "--verbose";
 
+    /** The present names of commands and options, by their parent command and former name. */
+    private static final Map<String, String> RENAMED =
+            Map.of("reknit doubts", "in-doubt", "in-doubt --keep", "--commit", "in-doubt --drop", "--rollback");
+
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
         boolean writes = command.getCommand() instanceof RepairCommand || command.getCommand() instanceof CopyCommand;
@@ -43,10 +47,7 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
         CommandLine command = refused.getCommandLine();
         PrintWriter err = command.getErr();
         boolean isCommand = command.getParent() != null;
-        String text = isCommand || !(refused instanceof UnmatchedArgumentException unmatched)
-                ? String.valueOf(refused.getMessage())
-                : "There is no command " + unmatched.getUnmatched().get(0) + ". There are: "
-                        + String.join(", ", command.getSubcommands().keySet()) + ".";
+        String text = reason(refused);
         for (String each : arguments) {
             text = text.replace(each, Redaction.of(each));
         }
@@ -61,6 +62,24 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
         }
         err.println("More: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
+    }
+
+    private static String reason(ParameterException refused) {
+        if (!(refused instanceof UnmatchedArgumentException unmatched)) {
+            return String.valueOf(refused.getMessage());
+        }
+        CommandLine command = refused.getCommandLine();
+        for (String each : unmatched.getUnmatched()) {
+            String word = each.replaceFirst("=.*", "");
+            String present = RENAMED.get(command.getCommandName() + " " + word);
+            if (present != null) {
+                return word + " was renamed; write " + present + ".";
+            }
+        }
+        return command.getParent() != null
+                ? String.valueOf(refused.getMessage())
+                : "There is no command " + unmatched.getUnmatched().get(0) + ". There are: "
+                        + String.join(", ", command.getSubcommands().keySet()) + ".";
     }
 
     private static String asJson(String text, int code) {

@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
 /** {@code reknit in-doubt FOLDER}. */
 @Command(
         name = "in-doubt",
-        aliases = "doubts",
         mixinStandardHelpOptions = true,
         description = {
             "Lists in-doubt transactions: atomic calls that are prepared in this store, and decided by a"
@@ -61,13 +60,13 @@ public final class DoubtsCommand implements Callable<Integer> {
     /** The operator's decision for one transaction. */
     private static final class Answer {
         @Option(
-                names = {"--commit", "--keep"},
+                names = "--commit",
                 paramLabel = "ID",
                 description = "Commits the transaction. The store must not be in use.")
         private @Nullable UUID kept;
 
         @Option(
-                names = {"--rollback", "--drop"},
+                names = "--rollback",
                 paramLabel = "ID",
                 description = "Rolls back the transaction. The store must not be in use.")
         private @Nullable UUID dropped;

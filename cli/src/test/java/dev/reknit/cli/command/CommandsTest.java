@@ -300,13 +300,30 @@ class CommandsTest {
     }
 
     @Test
+    void formerNames_areRejectedWithTheNewOne() {
+        String id = "00000000-0000-0000-0000-000000000001";
+        assertThat(List.of(
+                        Shelf.run("doubts", "data"),
+                        Shelf.run("help", "doubts"),
+                        Shelf.run("in-doubt", "data", "--keep", id),
+                        Shelf.run("in-doubt", "--drop=" + id, "data")))
+                .allMatch(each -> each.code() == 2)
+                .map(each -> each.err().lines().findFirst().orElseThrow())
+                .containsExactly(
+                        "reknit: doubts was renamed; write in-doubt.",
+                        "reknit: doubts was renamed; write in-doubt.",
+                        "reknit: --keep was renamed; write --commit.",
+                        "reknit: --drop was renamed; write --rollback.");
+    }
+
+    @Test
     void usageError_printsTheUsageAndExitsWithTwo() {
         assertThat(Shelf.run("frobnicate"))
                 .isEqualTo(
                         new Shelf.Said(
                                 2,
                                 "",
-                                "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, in-doubt, doubts,"
+                                "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, in-doubt,"
                                         + " runs, verify, check, repair, copy, compact, backup, backups, files, restore, forget, init, rekey, standby,"
                                         + " takeover, generations, stranded, quorum, export,"
                                         + " console, status, reliability, top, events, breaker, cluster, recover, checkpoint, generate-completion.\nMore: reknit --help\n"));

@@ -37,9 +37,9 @@ class HistoryTest {
                                 "seeded",
                                 "bind",
                                 network.bind(each.toString()),
-                                "leaderTimeout",
+                                "electionTimeout",
                                 "1s",
-                                "patience",
+                                "timeout",
                                 "2s",
                                 "snapshotEvery",
                                 "20"))

@@ -21,7 +21,7 @@ class InterruptedAdmissionTest {
     @Test
     void secondMemberThatMissedItsAdmission_electsTheFounder(@TempDir Path folder) throws Exception {
         try (TestCluster cluster =
-                new TestCluster(folder, TestMember.members("a", "b"), each -> each.set("leaderTimeout", "1s"))) {
+                new TestCluster(folder, TestMember.members("a", "b"), each -> each.set("electionTimeout", "1s"))) {
             cluster.start("a");
             Node founder = cluster.member("a").node();
             dropAppendsAfterCatchUp(founder.self().id());

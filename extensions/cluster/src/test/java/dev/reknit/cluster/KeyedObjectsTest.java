@@ -72,7 +72,7 @@ class KeyedObjectsTest {
         cluster = new TestCluster(
                         folder,
                         TestMember.members("a", "b", "c"),
-                        each -> each.set("compareEvery", "1s", "leaderTimeout", "3s", "cacheBytes", "100000"))
+                        each -> each.set("compareEvery", "1s", "electionTimeout", "3s", "cacheBytes", "100000"))
                 .startAll();
     }
 

@@ -34,8 +34,8 @@ class MembersTest {
     @BeforeAll
     static void startAll() throws Exception {
         secret = secret("ours");
-        cluster =
-                new TestCluster(folder, MEMBERS, each -> each.set("secret", secret, "leaderTimeout", "3s")).startAll();
+        cluster = new TestCluster(folder, MEMBERS, each -> each.set("secret", secret, "electionTimeout", "3s"))
+                .startAll();
     }
 
     private static String secret(String name) throws IOException {
@@ -109,15 +109,12 @@ class MembersTest {
             delimiter = '|',
             value = {
                 "secret | open sesame | must refer to the secret",
-                "secret | variable:REKNIT_NOT_SET | it has 0 characters",
                 "certificate | none.pem | is not a readable file",
                 "members | a=1,b=1 | two members have the name or the address",
                 "members | a=1,b | is not a valid member",
                 "secret | env:REKNIT_NOT_SET | it has 0 characters",
                 "timeout | 6m | allowed: 1s to 5m",
-                "patience | 6m | allowed: 1s to 5m",
                 "electionTimeout | 2m | allowed: 200ms to 1m",
-                "leaderTimeout | 2m | allowed: 200ms to 1m",
                 "role | listener | a listener needs its own name",
                 "address | 7000 | takes its address from members",
                 "maxReadAge | 25h | allowed: 0s to 24h"

@@ -19,7 +19,7 @@ class RenamedObjectsTest {
     @Test
     void objectUnderAFormerName_isFound_andRejectsCallsWithTheRemedy(@TempDir Path folder) throws Exception {
         try (TestCluster cluster =
-                new TestCluster(folder, TestMember.members("a", "b", "c"), each -> each.set("leaderTimeout", "3s"))) {
+                new TestCluster(folder, TestMember.members("a", "b", "c"), each -> each.set("electionTimeout", "3s"))) {
             cluster.startAll();
             cluster.member("a").make(IntUnaryOperator.class, "OldTally", "ann").applyAsInt(5);
             TestMember updated = cluster.member("b");

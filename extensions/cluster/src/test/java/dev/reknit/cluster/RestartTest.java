@@ -42,7 +42,7 @@ class RestartTest {
                         each -> each.set(
                                 "snapshotEvery",
                                 "20",
-                                "leaderTimeout",
+                                "electionTimeout",
                                 "2s",
                                 "backup.to",
                                 folder.resolve("backups").toString()))
@@ -67,7 +67,7 @@ class RestartTest {
     void memberWithoutMajority_rejectsCalls_exceptReadsWithAStalenessBound() throws Exception {
         cluster.object("a").put("nut", 1);
         cluster.close();
-        Stock alone = cluster.start("a", "patience", "1s");
+        Stock alone = cluster.start("a", "timeout", "1s");
         assertThatThrownBy(() -> alone.put("nut", 1))
                 .isInstanceOf(NoQuorumException.class)
                 .hasMessageContaining(

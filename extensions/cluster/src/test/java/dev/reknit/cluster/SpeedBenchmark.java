@@ -69,7 +69,7 @@ class SpeedBenchmark {
         for (String each : TestCluster.NAMES) {
             running.put(
                     each,
-                    new MemberProcess(SpeedBenchmark.class, option, each, members, folder, "leaderTimeout", "3s"));
+                    new MemberProcess(SpeedBenchmark.class, option, each, members, folder, "electionTimeout", "3s"));
         }
         Map<String, List<Double>> rates = new TreeMap<>();
         for (int turn = -WARM_UP; turn < TURNS; turn++) {
@@ -104,7 +104,7 @@ class SpeedBenchmark {
                                     each,
                                     members,
                                     folder,
-                                    "leaderTimeout",
+                                    "electionTimeout",
                                     "1s"));
                 }
             }
@@ -116,7 +116,7 @@ class SpeedBenchmark {
             running.values().iterator().next().ask("bolt", 1);
             millis.add((System.nanoTime() - began) / 1e6);
         }
-        print("ms from kill -9 of the leader to the next answer, leaderTimeout = 1s", millis);
+        print("ms from kill -9 of the leader to the next answer, electionTimeout = 1s", millis);
     }
 
     private static void print(String what, List<Double> values) {

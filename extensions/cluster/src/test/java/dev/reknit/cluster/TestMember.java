@@ -79,8 +79,8 @@ public final class TestMember implements AutoCloseable {
         set("member", name);
         set("folder", folder.toString());
         // Build machines are sometimes busy.
-        set("leaderTimeout", "10s");
-        set("patience", "60s");
+        set("electionTimeout", "10s");
+        set("timeout", "60s");
     }
 
     /** Creates a standalone application. */

@@ -70,7 +70,7 @@ class ThreeMembersTest {
         String members = TestMember.members("a", "b", "c");
         for (String each : List.of("a", "b", "c")) {
             TestMember member = new TestMember(each, members, folder.resolve(each))
-                    .set("compareEvery", "1s", "leaderTimeout", "3s");
+                    .set("compareEvery", "1s", "electionTimeout", "3s");
             member.environment().configuration().set("reknit.locks.type", "cluster");
             member.start();
             MEMBERS.add(member);

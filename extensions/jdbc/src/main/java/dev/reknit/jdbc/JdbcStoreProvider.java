@@ -32,7 +32,6 @@ public final class JdbcStoreProvider implements StoreProvider {
     private static final String TIMEOUT = "timeout";
 
     /** An alias of the timeout. */
-    private static final String PATIENCE = "patience";
 
     /** For {@link java.util.ServiceLoader}. */
     public JdbcStoreProvider() {}
@@ -45,7 +44,7 @@ public final class JdbcStoreProvider implements StoreProvider {
     @Override
     public Set<String> words() {
         Set<String> words = new HashSet<>(FolderStoreSettings.WORDS);
-        words.addAll(ConnectionSettings.wordsWith(NAME, SHARED, LEASE, TIMEOUT, PATIENCE));
+        words.addAll(ConnectionSettings.wordsWith(NAME, SHARED, LEASE, TIMEOUT));
         return words;
     }
 
@@ -85,7 +84,7 @@ public final class JdbcStoreProvider implements StoreProvider {
     }
 
     private static Database connect(StoreSettings settings, long leaseMillis) {
-        long timeout = millis(settings, settings.text(TIMEOUT, "").isEmpty() ? PATIENCE : TIMEOUT, Durations.PATIENCE);
+        long timeout = millis(settings, TIMEOUT, Durations.PATIENCE);
         return ConnectionSettings.of(settings)
                 .database(timeout)
                 .forLease(leaseMillis)

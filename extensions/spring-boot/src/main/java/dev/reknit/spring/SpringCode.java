@@ -40,18 +40,6 @@ public enum SpringCode implements Condition {
             "no class of the application uses a configured name",
             "section name origin",
             "correct the name, or remove its settings"),
-    SPRING_DEFAULTS_DEPRECATED(
-            "config",
-            WARN,
-            "reknit.defaults is deprecated",
-            "origin",
-            "rename it to reknit.configs.default, or to reknit.overrides to keep overriding annotations"),
-    SPRING_VALUE_OVERRIDDEN(
-            "config",
-            WARN,
-            "reknit.defaults overrides a value in an annotation",
-            "method attribute written value origin",
-            "move the setting to reknit.configs.default, or to reknit.overrides if this is intended"),
     SPRING_RESILIENCE4J_NOT_READ(
             "config",
             WARN,

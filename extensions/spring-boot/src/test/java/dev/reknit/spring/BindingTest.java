@@ -102,7 +102,7 @@ class BindingTest {
                         other,
                         "REKNIT_STORES_" + name + "_FOLDER=" + folder.resolve("a"),
                         "REKNIT_STORES_" + name + "_BACKUP_TO=" + folder.resolve("b"),
-                        "REKNIT_STORES_" + name + "_BACKUP_ATEND=true")
+                        "REKNIT_STORES_" + name + "_BACKUP_ONSHUTDOWN=true")
                 .run(context -> {
                     assertThat(Stores.of(Environment.system()).open()).containsOnlyKeys("order-data");
                     new Orders().count++;
@@ -118,7 +118,7 @@ class BindingTest {
         "reknit.configs.default.retry.max-retries=5 reknit.configs.slow-bank.retry.maxRetries=1, 0, 5, 1",
         "reknit.configs.slow-bank.retry.max-retries=1 REKNIT_CONFIGS_SLOWBANK_RETRY_MAXRETRIES=2, 0, 3, 2",
         "REKNIT_CONFIGS_SLOW_BANK_RETRY_MAX_RETRIES=2, 0, 3, 2",
-        "reknit.overrides.retry.max-retries=5 reknit.defaults.retry.max-retries=4, 5, 5, 5",
+        "reknit.overrides.retry.max-retries=5, 5, 5, 5",
         "REKNIT_OVERRIDES_CIRCUIT_BREAKER_FAILURE_RATIO=0.1 REKNIT_OVERRIDES_RETRY_ENABLED=false, 0, 0, 0",
         "reknit.overrides.retry.abort-on[0]=java.lang.Error REKNIT_OVERRIDES_RETRY_ABORTON_0=java.lang.Exception, 0, 0, 0",
         "REKNIT_METHODS_DEV_REKNIT_SPRING_BINDINGTEST_PAYMENTS_FETCHALL_RETRY_MAXRETRIES=1, 0, 1, 3"
@@ -127,18 +127,23 @@ class BindingTest {
         with(settings.split(" "))
                 .run(context -> assertThat(context.getBean(Payments.class).retries())
                         .containsExactly(explicit, omitted, named));
-        assertThat(output).doesNotContain("SPRING_NAME_UNUSED", "SPRING_VALUE_OVERRIDDEN");
+        assertThat(output).doesNotContain("SPRING_NAME_UNUSED");
     }
 
-    @Test
-    void deprecatedDefaults_overrideAndReportExplicitValues(CapturedOutput output) {
-        with("reknit.defaults.retry.max-retries=5")
-                .run(context ->
-                        assertThat(context.getBean(Payments.class).retries()).containsOnly(5));
-        assertThat(output)
-                .contains("SPRING_DEFAULTS_DEPRECATED")
-                .containsPattern("SPRING_VALUE_OVERRIDDEN.*Payments.charge.*Retry.maxRetries written=0 value=5")
-                .doesNotContainPattern("SPRING_VALUE_OVERRIDDEN.*fetchAll");
+    @ParameterizedTest
+    @CsvSource({
+        "reknit.defaults.retry.max-retries=5, write reknit.overrides",
+        "REKNIT_DEFAULTS_RETRY_MAXRETRIES=5, write reknit.overrides",
+        "reknit.stores.default.patience=5s, replace patience by timeout",
+        "reknit.stores.order-data.give-up=5, replace giveUp by skipEntries",
+        "REKNIT_STORES_ORDER_DATA_LEADER_TIMEOUT=5s, replace leaderTimeout by electionTimeout",
+        "reknit.stores.default.backup.at-end=true, replace backup.atEnd by backup.onShutdown",
+        "REKNIT_STORES_DEFAULT_BACKUP_ATEND=true, replace backup.atEnd by backup.onShutdown",
+        "reknit.stores.default.ship.patience=5s, replace ship.patience by ship.timeout",
+        "reknit.stores.default.encryption=variable:KEYS, replace variable: by env:"
+    })
+    void formerName_failsTheStartWithTheNewOne(String setting, String remedy) {
+        with(setting).run(context -> assertThat(context).getFailure().hasMessageContaining(remedy));
     }
 
     @Test

@@ -53,8 +53,6 @@ class MetadataTest {
         add("reknit.overrides.order", String.class.getName(), "All policies, outermost first.", null);
         addPolicies("reknit.configs.default.", "");
         addPolicies("reknit.overrides.", " Overrides all annotations.");
-        add("reknit.defaults", MAP, "The former name of reknit.overrides.", null);
-        properties.get(properties.size() - 1).put("deprecation", Map.of("replacement", "reknit.overrides"));
         add("reknit.configs", NAMED, "Named configurations, which @Configured selects.", null);
         add("reknit.web.rejections", Boolean.class.getName(), "Whether unhandled rejections become 429 and 503.", true);
         add(

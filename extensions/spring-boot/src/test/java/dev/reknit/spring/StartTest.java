@@ -63,9 +63,9 @@ class StartTest {
         assertThat(output)
                 .contains(
                         "APPLICATION FAILED TO START",
-                        "reknit.defaults.retry.max-retrys = \"5\" (wrong.yml:3): there is no max-retrys in retry, was max-retries"
+                        "reknit.overrides.retry.max-retrys = \"5\" (wrong.yml:3): there is no max-retrys in retry, was max-retries"
                                 + " meant?",
-                        "reknit.defaults.timeot.value = \"2s\" (wrong.yml:4): there is no timeot in the policies, was timeout meant?",
+                        "reknit.overrides.timeot.value = \"2s\" (wrong.yml:4): there is no timeot in the policies, was timeout meant?",
                         "reknit.metrix.enabled = \"******\" (wrong.yml:5): there is no metrix in reknit, was metrics meant?",
                         "(wrong.yml:7): write class and method in brackets",
                         "(wrong.yml:8): there is no chek in weaving, was check meant?",
@@ -81,7 +81,7 @@ class StartTest {
 
         assertThat(output)
                 .contains(
-                        "(reknit.defaults.retry.max-retries in wrongvalue.yml:3)",
+                        "(reknit.overrides.retry.max-retries in wrongvalue.yml:3)",
                         "dev.reknit.spring.StartTest$Mirror has no method fetsh, was fetch meant?");
     }
 
@@ -125,8 +125,8 @@ class StartTest {
     @ParameterizedTest
     @ValueSource(strings = {"max-retries=-5", "abort-on=IllegalStateException"})
     void valueThatAMethodRejects_failsTheStart(String setting, CapturedOutput output) {
-        assertThat(starts("--reknit.defaults.retry." + setting)).isFalse();
+        assertThat(starts("--reknit.overrides.retry." + setting)).isFalse();
 
-        assertThat(output).contains("APPLICATION FAILED TO START", "reknit.defaults.retry." + setting.split("=")[0]);
+        assertThat(output).contains("APPLICATION FAILED TO START", "reknit.overrides.retry." + setting.split("=")[0]);
     }
 }

@@ -404,17 +404,6 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
-    /** Returns the annotation values that an environment's settings replace; empty if the method has no valid plan. */
-    public List<Overrides.Overridden> overridden(Class<?> type, Environment environment) {
-        Overrides settings = settingsFor(type, environment);
-        try {
-            PlanBuilder.link(this, type, environment, settings);
-            return settings.overridden();
-        } catch (IllegalArgumentException invalid) {
-            return List.of();
-        }
-    }
-
     /**
      * Returns whether an attempt that has just returned on this thread, after its timeout, must count as a success
      * because it has committed changes of state. That always holds for an atomic or journaled method. For a

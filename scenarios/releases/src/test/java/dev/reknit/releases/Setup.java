@@ -25,7 +25,7 @@ final class Setup {
     static String[] backedUp() {
         return new String[] {
             LOCKS,
-            "store.default.encryption=variable:KEYS",
+            "store.default.encryption=env:KEYS",
             "store.default.compression=on",
             "store.default.backup.to=backups",
             "store.default.backup.every=24h"
@@ -77,7 +77,7 @@ final class Setup {
             "store.default.members=a=%d,b=%d,c=%d".formatted(ports.get(0), ports.get(1), ports.get(2)),
             "store.default.member=" + name,
             "store.default.snapshotEvery=50",
-            "store.default.patience=2m",
+            "store.default.timeout=2m",
             "locks.type=cluster"
         };
     }

@@ -154,7 +154,7 @@ public abstract class DamageContract extends Places {
                 "ship.every=5ms",
                 "ship.grace=" + random.nextInt(2) + "h",
                 "backup.to=" + repository,
-                "backup.atEnd=on",
+                "backup.onShutdown=on",
                 "backup.keep=1 latest");
         try (program) {
             for (String name : names) {

@@ -122,7 +122,7 @@ public abstract class ShippingContract extends Places {
 
     @Test
     void backupsAfterATakeover_areShippedBesideTheOldOnes() throws IOException {
-        book("main", "one", ship(), "backup.to=" + at("old"), "backup.atEnd=on");
+        book("main", "one", ship(), "backup.to=" + at("old"), "backup.onShutdown=on");
         String old = reknit(0, "generations", site)
                 .replaceFirst("(?s).*repository ", "")
                 .strip();
@@ -130,7 +130,7 @@ public abstract class ShippingContract extends Places {
         assertThat(book("main", "two", ship(), "ship.grace=0s", "backup.to=" + at("old")))
                 .contains("SHIPPING_LOCAL_DAMAGE");
         takeOver(0);
-        try (Program second = start("second", ship(), "backup.to=" + at("new"), "backup.atEnd=on")) {
+        try (Program second = start("second", ship(), "backup.to=" + at("new"), "backup.onShutdown=on")) {
             ledger(second, "main").book("three");
         }
 

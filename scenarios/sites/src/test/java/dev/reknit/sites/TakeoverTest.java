@@ -221,7 +221,7 @@ class TakeoverTest {
     void quorum_keepsALivePrimaryAndStopsAnIsolatedOne() throws IOException {
         String members = at("a") + "," + at("b") + "," + at("c");
         reknit(0, "quorum", "create", members);
-        Program first = start("first", "ship.quorum=" + members, "ship.lease=2s", "ship.patience=2s");
+        Program first = start("first", "ship.quorum=" + members, "ship.lease=2s", "ship.timeout=2s");
         Ledger ledger = ledger(first);
         ledger.book("one");
         assertThat(takeOver(0, "--dry-run")).contains("The quorum answers");
@@ -336,14 +336,14 @@ class TakeoverTest {
         Path keys = Files.writeString(
                 Files.createTempFile(above, "keys", ""),
                 "one = " + Base64.getEncoder().encodeToString(new byte[32]));
-        book("confidential", "encryption=file:" + keys, "backup.to=" + at("backups"), "backup.atEnd=on");
+        book("confidential", "encryption=file:" + keys, "backup.to=" + at("backups"), "backup.onShutdown=on");
         assertThat(textOf(at("site"))).doesNotContain("confidential");
         assertThat(takeOver(3)).contains("--key-file");
         assertThat(takeOver(0, "--dry-run", "--key-file", keys, "--backups", at("fetched")))
                 .contains("Complete backups: 1.");
         reknit(0, "standby", at("site"), "--backups", at("fetched"), "--once");
         takeOver(0, "--key-file", keys);
-        Program second = start("second", "encryption=file:" + keys, "backup.to=" + at("new"), "backup.atEnd=on");
+        Program second = start("second", "encryption=file:" + keys, "backup.to=" + at("new"), "backup.onShutdown=on");
         ledger(second).book("more");
         second.close();
         assertThat(second.notices).isEmpty();

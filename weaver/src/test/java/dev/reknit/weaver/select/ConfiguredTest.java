@@ -22,6 +22,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The configuration of a class is validated while the class is woven. */
 class ConfiguredTest {
@@ -168,6 +170,24 @@ class ConfiguredTest {
                                 + " Retry, was delay meant?",
                         "reknit.properties:3: @Retry/enabled: Retry/enabled = \"perhaps\" (reknit.properties:3): allowed:"
                                 + " true or false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "reknit.store.default.patience=5s, replace patience by timeout",
+        "reknit.store.default.leaderTimeout=5s, replace leaderTimeout by electionTimeout",
+        "reknit.store.default.giveUp=5, replace giveUp by skipEntries",
+        "reknit.store.default.ship.patience=5s, replace ship.patience by ship.timeout",
+        "reknit.store.default.backup.atEnd=on, replace backup.atEnd by backup.onShutdown",
+        "reknit.store.default.encryption=variable:KEYS, replace variable: by env:",
+        "reknit/threads/most=5, -Dreknit/threads/max"
+    })
+    void formerName_isOneErrorWithTheNewName(String setting, String remedy) throws IOException {
+        assertThat(Configured.of(settings(setting)).problems())
+                .singleElement()
+                .matches(each -> each.severity() == Problem.Severity.ERROR)
+                .satisfies(each -> assertThat(each.line()).contains("reknit.properties:1", remedy));
+        assertThat(problems(Mirror.class, setting)).isEmpty();
     }
 
     @Test

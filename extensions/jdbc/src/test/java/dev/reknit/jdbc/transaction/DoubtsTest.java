@@ -61,14 +61,14 @@ class DoubtsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--commit, 3, is committed.", "--drop, 2, is rolled back."})
+    @CsvSource({"--commit, 3, is committed.", "--rollback, 2, is rolled back."})
     void transactionInDoubt_isShownAndResolvedByTheCommandLine(String option, long left, String said) {
         JdbcDataSource database = leaveInDoubt();
         String shown = reknit(1, "in-doubt", folder.toString());
         assertThat(shown).contains("DurableTill.atomically(Runnable)").contains("transaction in jdbc:h2:mem:");
         Matcher id = Pattern.compile("\\w{8}(-\\w{4}){3}-\\w{12}").matcher(shown);
         assertThat(id.find()).isTrue();
-        assertThat(reknit(0, "doubts", folder.toString(), option, id.group()))
+        assertThat(reknit(0, "in-doubt", folder.toString(), option, id.group()))
                 .contains(said)
                 .contains("Nothing is in doubt there.");
         try (Program program = new Program(DiskFolder.open(folder), new Wire(database))) {

@@ -32,7 +32,7 @@ import org.springframework.test.context.DynamicPropertySource;
  * With {@code @AutoConfigureReknit}, a test's virtual time, faults and breakers also apply on the threads of the
  * application, whose settings and store remain in use.
  */
-@SpringBootTest(classes = AutoConfigureReknitTest.Shop.class, properties = "reknit.defaults.retry.delay=1m")
+@SpringBootTest(classes = AutoConfigureReknitTest.Shop.class, properties = "reknit.overrides.retry.delay=1m")
 @AutoConfigureReknit
 @DirtiesContext
 class AutoConfigureReknitTest {

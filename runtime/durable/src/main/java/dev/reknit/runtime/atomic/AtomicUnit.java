@@ -135,19 +135,6 @@ public final class AtomicUnit extends HeldLocks {
     // ---- Participants
 
     /**
-     * Adds a participant of the application, unless an equal participant has joined.
-     *
-     * @return the participant that takes part: the given one, or the equal one that joined earlier
-     * @deprecated Recovery cannot ask such a participant for an outcome, so a crash can leave the objects in doubt
-     *     until an operator resolves them. Enlist an {@code XAResource} in a Jakarta transaction instead.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public <P extends Participant> P join(P participant) {
-        return enlist(participant);
-    }
-
-    /**
      * Adds a store, unless an equal participant has joined. Returns the one that takes part.
      *
      * @hidden Internal; not part of the API.

@@ -9,8 +9,7 @@ import java.util.List;
  * <p>The unit's thread calls the methods while it holds the locks of its objects, except {@link #isSettled}, and
  * {@link #awaitDecision} of a sole participant. Two participants are equal if they stand for the same resource.
  *
- * <p>Implementing this in an application is deprecated, with {@link AtomicUnit#join}: enlist an {@code XAResource} in a
- * Jakarta transaction instead.
+ * <p>An application cannot add a participant. It enlists an {@code XAResource} in a Jakarta transaction instead.
  *
  * @apiNote SPI, for authors of extensions.
  */

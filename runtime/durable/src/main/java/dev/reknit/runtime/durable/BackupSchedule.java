@@ -70,12 +70,10 @@ public final class BackupSchedule {
     private static final String ON_SHUTDOWN = "onShutdown";
 
     /** An alias of {@link #ON_SHUTDOWN}. */
-    private static final String AT_END = "atEnd";
-
     private static final String MAX_RATE = "maxRate";
 
     /** The names of all backup properties. The manual's test reads this field. */
-    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
+    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, MAX_RATE);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
     private static final long UNLIMITED_RATE = 0;
@@ -144,7 +142,7 @@ public final class BackupSchedule {
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
-        this.onShutdown = settings.flag(settings.nameOrAlias(ON_SHUTDOWN, AT_END), false);
+        this.onShutdown = settings.flag(ON_SHUTDOWN, false);
         this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, DEFAULT_MIB_PER_SECOND) << 20;
         this.opened = environment.clock().instant();
         this.lastCompleteBackup = opened;

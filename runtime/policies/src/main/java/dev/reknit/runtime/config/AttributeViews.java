@@ -51,7 +51,7 @@ final class AttributeViews {
     }
 
     /** Returns the text of an attribute's value. The elements of an array are separated by commas. */
-    static String text(Object value) {
+    private static String text(Object value) {
         if (value instanceof Object[] elements) {
             return Arrays.stream(elements).map(AttributeViews::text).collect(Collectors.joining(", "));
         }

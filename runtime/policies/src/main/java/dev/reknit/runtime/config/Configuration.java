@@ -259,6 +259,21 @@ public final class Configuration {
         }
     }
 
+    /**
+     * Checks, before a store opens, that its settings are readable and that none has a former name.
+     *
+     * @throws IllegalArgumentException otherwise
+     * @hidden Internal; not part of the API.
+     */
+    public void checkStore(String name, @Nullable ClassLoader loader) {
+        checkReadable("store " + name, loader);
+        Settings settings = sources.of(loader);
+        if (!settings.isEmpty()) {
+            FormerSettings.checkProcess(settings);
+            FormerSettings.checkStore(name, settings);
+        }
+    }
+
     // ---- changing settings
 
     /**

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The usual order of calls is {@link #select}, which chooses the named configuration; then {@link #apply} and
  * {@link #options} for each annotation; then {@link #order}. These record the settings that they use, which
- * {@link #overridden()}, {@link #view(Annotation)} and {@link #usedSettings} report afterwards.
+ * {@link #view(Annotation)} and {@link #usedSettings} report afterwards.
  *
  * @hidden Internal; not part of the API.
  */
@@ -79,20 +78,10 @@ public final class Overrides {
     /** The instances that {@link #importAs} has chosen in place of the names in the annotations. */
     private final Map<String, String> instanceByPolicy = new HashMap<>();
 
-    /** The overrides of each annotation that {@link #apply} has seen. */
-    private final List<Applied> applied = new ArrayList<>();
-
     private boolean changesLists;
 
     /** The named configuration that {@link #select} has chosen; empty for none. */
     private String configurationName = "";
-
-    /**
-     * A value written in an annotation that a setting replaces with a different one.
-     *
-     * @param attribute such as {@code Retry.maxRetries}
-     */
-    public record Overridden(Setting by, String attribute, String written) {}
 
     Overrides(Settings settings, Method method, Class<?> bean, Policies policies) {
         this(settings, Target.of(method, bean), method, bean, policies, /* reporter= */ null);
@@ -185,6 +174,7 @@ public final class Overrides {
         if (settings.isEmpty()) {
             return written;
         }
+        FormerSettings.checkProcess(settings);
         String policy = written.annotationType().getSimpleName();
         Compatibility library = library();
         String instance = library == null ? "" : instanceName(written);
@@ -196,7 +186,6 @@ public final class Overrides {
         // First apply the overrides. Afterwards, "overriding" knows which attributes are set and take no default.
         Applied overriding = new Applied(written, explicit);
         Map<String, Object> changes = overriding.findChanges(onMethod, /* onlySpecific= */ false);
-        applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
         // Then apply the defaults. A library always has some; Reknit's own need a key that names the policy.
         boolean hasSourceOfDefaults = settings.hasPrefix(Defaults.PREFIX) || !configuration.isEmpty();
@@ -474,27 +463,6 @@ public final class Overrides {
         return changesLists;
     }
 
-    /** Returns the written values that {@link #apply} has replaced so far. */
-    public List<Overridden> overridden() {
-        List<Overridden> all = new ArrayList<>();
-        for (Applied each : applied) {
-            each.changes.forEach((name, value) -> {
-                if (each.explicit.get().contains(name)) {
-                    ifChanged(each.written, name, value).ifPresent(all::add);
-                }
-            });
-        }
-        return List.copyOf(all);
-    }
-
-    private Optional<Overridden> ifChanged(Annotation written, String name, Object value) {
-        String policy = written.annotationType().getSimpleName();
-        Object before = read(written, name);
-        return Optional.ofNullable(origins.get(policy + '/' + name))
-                .filter(by -> !Objects.deepEquals(before, value))
-                .map(by -> new Overridden(by, policy + "." + name, AttributeViews.text(before)));
-    }
-
     /** Returns the values of an effective annotation, each with its origin. */
     public PolicyView view(Annotation inForce) {
         return AttributeViews.of(inForce, origins);
@@ -575,7 +543,6 @@ public final class Overrides {
         private final Annotation written;
         private final String policy;
         private final Supplier<Set<String>> explicit;
-        private Map<String, Object> changes = Map.of();
 
         Applied(Annotation written, Supplier<Set<String>> explicit) {
             this.written = written;
@@ -584,14 +551,14 @@ public final class Overrides {
         }
 
         /**
-         * Finds, records and parses the settings, and returns the values to change, which it also keeps.
+         * Finds, records and parses the settings, and returns the values to change.
          *
          * @param onMethod whether the annotation is on the method itself
          * @param onlySpecific whether to use only the {@link #specificKeys}
          */
         Map<String, Object> findChanges(boolean onMethod, boolean onlySpecific) {
             if (!mayMention(policy)) {
-                return changes;
+                return Map.of();
             }
             Class<? extends Annotation> type = written.annotationType();
             Map<String, Setting> found = new LinkedHashMap<>();
@@ -617,9 +584,9 @@ public final class Overrides {
                 for (Map.Entry<String, Setting> each : found.entrySet()) {
                     origins.put(policy + '/' + each.getKey(), each.getValue());
                 }
-                changes = withArrays(type, values);
+                return withArrays(type, values);
             }
-            return changes;
+            return Map.of();
         }
 
         @Override

@@ -23,6 +23,7 @@ public final class Validity {
      * @throws IllegalArgumentException if the key has no effect, or the value cannot be parsed
      */
     public static Key check(Setting setting, Policies policies) {
+        FormerSettings.check(setting);
         Key key;
         try {
             key = Key.parse(setting.key(), policies);

@@ -62,11 +62,6 @@ public sealed interface Event
     @Nullable
     ClassLoader loader();
 
-    private static void fix(Fields to, String remedy) {
-        to.put("fix", remedy);
-        to.putAlias("cure", remedy);
-    }
-
     /** An event in a guarded method or field. */
     sealed interface AtSite extends Event {
         @Override
@@ -254,7 +249,7 @@ public sealed interface Event
         @Override
         public void fields(Fields to) {
             to.put("threads", threads);
-            fix(to, "find the blocked threads in a thread dump, or raise -Dreknit/threads/max");
+            to.put("fix", "find the blocked threads in a thread dump, or raise -Dreknit/threads/max");
         }
     }
 
@@ -319,8 +314,8 @@ public sealed interface Event
             to.put("method", site);
             to.put("part", part);
             to.put("elements", elements);
-            fix(
-                    to,
+            to.put(
+                    "fix",
                     CopyRemedies.of(site, part) + ". Mark the field @Ephemeral only if it holds a service, since its"
                             + " contents are then neither rolled back nor saved");
         }
@@ -557,7 +552,7 @@ public sealed interface Event
         public void fields(Fields to) {
             to.put("method", site);
             to.put("guards", guards);
-            fix(to, "give equivalent guards one name, and distinguish their calls by a key");
+            to.put("fix", "give equivalent guards one name, and distinguish their calls by a key");
         }
     }
 

@@ -71,23 +71,6 @@ public final class Distribution {
         return max;
     }
 
-    /**
-     * Returns the number of values up to a limit. The bucket that contains the limit is included if its midpoint does
-     * not exceed the limit.
-     *
-     * @deprecated sum the {@link #buckets} instead
-     */
-    @Deprecated
-    public long countAtMost(long limit) {
-        long found = 0;
-        for (Bucket each : buckets()) {
-            if (each.low() + (each.high() - each.low()) / 2 <= limit) {
-                found += each.count();
-            }
-        }
-        return found;
-    }
-
     /** Returns the non-empty buckets in ascending order. */
     public List<Bucket> buckets() {
         List<Bucket> found = new ArrayList<>();

@@ -23,9 +23,6 @@ public final class WorkerPool {
     /** The system property that limits the threads of a pool. */
     private static final String MAX_PROPERTY = "reknit/threads/max";
 
-    /** An alias of {@code reknit/threads/max}. */
-    public static final String MOST = "reknit/threads/most";
-
     private static final int DEFAULT_MAX = 1_000;
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -102,7 +99,7 @@ public final class WorkerPool {
 
     /** Returns the configured limit on the threads of a pool, or the default if none above 0 is set. */
     public static int most() {
-        int asked = Integer.getInteger(MAX_PROPERTY, Integer.getInteger(MOST, DEFAULT_MAX));
+        int asked = Integer.getInteger(MAX_PROPERTY, DEFAULT_MAX);
         return asked > 0 ? asked : DEFAULT_MAX;
     }
 

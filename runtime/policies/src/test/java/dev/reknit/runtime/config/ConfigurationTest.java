@@ -213,7 +213,7 @@ class ConfigurationTest {
     @Test
     void systemPropertyOnlySettings_areReportedWhenTheyAppearInAFile() {
         world.write("reknit/jmx/enabled=false");
-        world.properties.setProperty("reknit/threads/most", "50");
+        world.properties.setProperty("reknit/threads/max", "50");
         world.properties.setProperty("reknit/metrics/exact", "true");
         retries(Mirror.class);
         assertThat(world.told(ConfigurationEvent.Unmatched.class))

@@ -90,7 +90,10 @@ class HistogramTest {
         Distribution found = histogram.distribution();
         assertThat(found.count()).isEqualTo(80_000);
         assertThat(found.sum()).isEqualTo(4L * 20_000 * 19_999 / 2);
-        assertThat(found.countAtMost(Long.MAX_VALUE)).isEqualTo(80_000);
-        assertThat(found.countAtMost(9_999)).isBetween(38_000L, 42_000L);
+        assertThat(found.buckets().stream()
+                        .filter(each -> each.low() <= 9_999)
+                        .mapToLong(Distribution.Bucket::count)
+                        .sum())
+                .isBetween(38_000L, 42_000L);
     }
 }

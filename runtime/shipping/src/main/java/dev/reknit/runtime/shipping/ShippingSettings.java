@@ -38,7 +38,6 @@ record ShippingSettings(
     private static final String EVERY = "every";
     private static final String MAX_LOSS = "maxLoss";
     private static final String TIMEOUT = "timeout";
-    private static final String PATIENCE = "patience";
     private static final String LEASE = "lease";
     private static final String GRACE = "grace";
     private static final String HEARTBEAT = "heartbeat";
@@ -47,7 +46,7 @@ record ShippingSettings(
 
     /** The names of all shipping properties. */
     static final Set<String> WORDS =
-            Set.of(TO, EVERY, MAX_LOSS, TIMEOUT, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
+            Set.of(TO, EVERY, MAX_LOSS, TIMEOUT, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
 
     /** Reads the properties below {@code ship}. {@code store} has those of the store as a whole. */
     static ShippingSettings of(StoreSettings ship, StoreSettings store) {
@@ -58,12 +57,7 @@ record ShippingSettings(
         return new ShippingSettings(
                 within(ship, EVERY, Duration.ofSeconds(1), Duration.ofMillis(1), LONGEST),
                 maxLoss,
-                within(
-                        ship,
-                        ship.nameOrAlias(TIMEOUT, PATIENCE),
-                        Duration.ofSeconds(30),
-                        Duration.ofSeconds(1),
-                        LONGEST),
+                within(ship, TIMEOUT, Duration.ofSeconds(30), Duration.ofSeconds(1), LONGEST),
                 members.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(members, lease),
                 !backups.isEmpty() && Locations.parse(backups) instanceof Location.Local local ? local.path() : null,
                 within(ship, GRACE, LONGEST, Duration.ZERO, Duration.ofDays(365)),

@@ -46,7 +46,7 @@ class LargeCopiesTest {
             assertThat(fields)
                     .containsEntry("part", "Woven.open")
                     .containsEntry("elements", 10_000)
-                    .containsKey("cure");
+                    .containsKey("fix");
         });
     }
 }

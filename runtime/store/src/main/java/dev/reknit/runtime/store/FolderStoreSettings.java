@@ -53,7 +53,7 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
         if (file != null) {
             return KeyRing.ofFile(file);
         }
-        if (text.startsWith("env:") || text.startsWith("variable:")) {
+        if (text.startsWith("env:")) {
             return KeyRing.ofVariable(text.substring(text.indexOf(':') + 1));
         }
         return settings.service(KeyProvider.class).stream()

@@ -76,15 +76,6 @@ public final class StoreSettings {
         return Parts.of(type, loader);
     }
 
-    /**
-     * Returns the name to read a renamed property by: its alias if only that is set, otherwise its current name.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public String nameOrAlias(String property, String alias) {
-        return settings.containsKey(alias) && !settings.containsKey(property) ? alias : property;
-    }
-
     /** Returns a trimmed string. */
     public String text(String property, String otherwise) {
         Setting setting = settings.get(property);

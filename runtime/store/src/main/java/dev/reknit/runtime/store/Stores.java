@@ -40,9 +40,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static final String ON_FAILURE = "onFailure";
     private static final String JOIN = "joinTransactions";
     private static final String SKIP_ENTRIES = "skipEntries";
-    private static final String GIVE_UP = "giveUp";
-    private static final List<String> SHIPPING_KEYS = List.of(
-            "ship.to", "ship.every", "ship.maxLoss", "ship.timeout", "ship.patience", "ship.quorum", "ship.lease");
+    private static final List<String> SHIPPING_KEYS =
+            List.of("ship.to", "ship.every", "ship.maxLoss", "ship.timeout", "ship.quorum", "ship.lease");
     private static final String NEEDS_SHIPPING =
             "needs reknit-shipping. Add it to the dependencies, and keep its classes if a tool shrinks the jar";
 
@@ -92,8 +91,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /** The JVM's shutdown hook; null while none is registered. Only the system environment has one. */
     private @Nullable ExitHook hook;
-
-    private volatile boolean closedAtEnd;
 
     private Stores(Environment environment) {
         this.closings = StoreClosings.of(environment);
@@ -157,7 +154,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                     "There is a store " + name + " already, in " + ordinary.get(name) + ". Bind before its first use.");
         }
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        environment.configuration().checkReadable("store " + name, loader);
+        environment.configuration().checkStore(name, loader);
         StoreSettings settings = settings(name, loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         joinsByName.put(name, settings.flag(JOIN, false));
@@ -350,7 +347,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             throw new IllegalStateException("Store " + name + " was bound by the application and closed by "
                     + "Reknit.shutdown(). Bind it again, or shut down after the last use of its objects.");
         }
-        environment.configuration().checkReadable("store " + name, loader);
+        environment.configuration().checkStore(name, loader);
         boolean wereWithdrawn = Host.areSettingsWithdrawn(); // A container may start while the settings are read.
         StoreSettings settings = settings(name, providers, loader);
         checkLocated(settings, wereWithdrawn || Host.areSettingsWithdrawn());
@@ -495,8 +492,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
-        TreeSet<String> words = new TreeSet<>(
-                List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
+        TreeSet<String> words =
+                new TreeSet<>(List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }
@@ -511,14 +508,13 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public Set<Long> givenUp(String name, @Nullable ClassLoader loader) {
         StoreSettings settings = settings(name, providers(loader), loader);
         Set<Long> positions = new HashSet<>();
-        String property = settings.nameOrAlias(SKIP_ENTRIES, GIVE_UP);
-        for (String each : settings.text(property, "").split(",", -1)) {
+        for (String each : settings.text(SKIP_ENTRIES, "").split(",", -1)) {
             try {
                 if (!each.isBlank()) {
                     positions.add(Long.parseLong(each.strip()));
                 }
             } catch (NumberFormatException e) {
-                throw settings.refused(property, "allowed: a comma-separated list of journal positions");
+                throw settings.refused(SKIP_ENTRIES, "allowed: a comma-separated list of journal positions");
             }
         }
         return positions;
@@ -612,29 +608,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         unusedSettings.report();
         runIfInUse(atEnd);
         open().forEach((name, store) -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::end));
-    }
-
-    /**
-     * Closes all stores because the application ends.
-     *
-     * @deprecated Use {@link dev.reknit.runtime.Reknit#shutdown()}.
-     * @hidden Internal; not part of the API.
-     */
-    @Deprecated
-    public void closeAtEnd() {
-        closedAtEnd = true;
-        close();
-    }
-
-    /**
-     * Returns whether {@link #closeAtEnd()} was called.
-     *
-     * @deprecated Stores stay open while the JVM shuts down.
-     * @hidden Internal; not part of the API.
-     */
-    @Deprecated
-    public boolean isAtEnd() {
-        return closedAtEnd;
     }
 
     private void runIfInUse(List<Runnable> tasks) {

@@ -15,9 +15,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
-import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -183,20 +181,6 @@ class DefaultsTest {
         assertThat(explicit("own")).containsOnly("maxRetries", "delay");
         assertThat(explicit("inherited")).containsOnly("jitter", "retryOn", "delayUnit");
         assertThat(explicit("carried")).containsOnly("maxRetries");
-    }
-
-    @Test
-    void overriddenValues_areThoseWrittenAndChanged() throws Exception {
-        Reknit.configuration().set(Map.of("Retry/maxRetries", "1", "Retry/delay", "5", "Retry/jitter", "1"));
-        Method method = Unwoven.class.getMethod("own");
-        Overrides overrides = Reknit.configuration().overrides(method, Unwoven.class);
-        overrides.apply(
-                method.getAnnotation(Retry.class),
-                true,
-                () -> Declared.of(method).explicit(Retry.class));
-        assertThat(overrides.overridden())
-                .map(each -> each.attribute() + "=" + each.written())
-                .containsExactly("Retry.maxRetries=3");
     }
 
     private static Set<String> explicit(String method) throws NoSuchMethodException {

@@ -71,8 +71,6 @@ public record ClusterSettings(
     private static final String BIND = "bind";
     private static final String TIMEOUT = "timeout";
     private static final String ELECTION_TIMEOUT = "electionTimeout";
-    private static final String PATIENCE = "patience";
-    private static final String LEADER_TIMEOUT = "leaderTimeout";
     private static final String MAX_READ_AGE = "maxReadAge";
     private static final String COMPARE_EVERY = "compareEvery";
     private static final String SNAPSHOT_EVERY = "snapshotEvery";
@@ -84,9 +82,7 @@ public record ClusterSettings(
             OWN_ADDRESS,
             BIND,
             TIMEOUT,
-            PATIENCE,
             ELECTION_TIMEOUT,
-            LEADER_TIMEOUT,
             MAX_READ_AGE,
             COMPARE_EVERY,
             SNAPSHOT_EVERY,
@@ -115,8 +111,8 @@ public record ClusterSettings(
                 address,
                 folder(settings, self),
                 bind(settings, address),
-                duration(settings, key(settings, TIMEOUT, PATIENCE), "10s", "1s", "5m"),
-                duration(settings, key(settings, ELECTION_TIMEOUT, LEADER_TIMEOUT), "1s", "200ms", "1m"),
+                duration(settings, TIMEOUT, "10s", "1s", "5m"),
+                duration(settings, ELECTION_TIMEOUT, "1s", "200ms", "1m"),
                 duration(settings, MAX_READ_AGE, "0s", "0s", "24h"),
                 duration(settings, COMPARE_EVERY, "1m", "1s", "24h"),
                 settings.number(SNAPSHOT_EVERY, 10, Integer.MAX_VALUE, 10_000),
@@ -179,10 +175,6 @@ public record ClusterSettings(
                             + "; allowed: HOST:PORT that the voting members can reach");
         }
         return address;
-    }
-
-    private static String key(StoreSettings settings, String name, String alias) {
-        return settings.text(name, "").isEmpty() ? alias : name;
     }
 
     /**

@@ -74,7 +74,7 @@ final class SharedSecret extends X509ExtendedTrustManager implements Tls.Credent
 
     private String read(String property) {
         String source = settings.text(property, "");
-        if (source.startsWith("env:") || source.startsWith("variable:")) {
+        if (source.startsWith("env:")) {
             return System.getenv()
                     .getOrDefault(source.substring(source.indexOf(':') + 1), "")
                     .strip();

@@ -4,20 +4,17 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
-import dev.reknit.runtime.config.Overrides.Overridden;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.time.SystemTime;
-import dev.reknit.spring.SpringCode;
 import dev.reknit.spring.internal.advice.PolicyAdvisor;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
 import dev.reknit.spring.internal.settings.RuntimeKeys;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -35,8 +32,7 @@ public final class ValueCheck {
     }
 
     /**
-     * Validates the settings without applying them, and reports the explicit values that {@code reknit.defaults}
-     * replaces.
+     * Validates the settings without applying them.
      *
      * @return the methods for which a setting has no effect
      * @throws SettingException for the first method that is invalid with the settings but valid without them
@@ -56,45 +52,18 @@ public final class ValueCheck {
         check.with
                 .configuration()
                 .supply(settings, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical);
-        Optional<Setting> deprecated =
-                settings.stream().filter(ValueCheck::isDeprecated).findFirst();
-        deprecated.ifPresent(
-                each -> Environment.system().publish(SpringCode.SPRING_DEFAULTS_DEPRECATED.with(each.origin())));
-        ApplicationClasses classes = new ApplicationClasses(context);
-        List<Class<?>> beans = classes.ofBeans();
-        beans.forEach(each -> check.check(each, true));
-        if (deprecated.isPresent()) {
-            classes.scanned().stream().filter(each -> !beans.contains(each)).forEach(each -> check.check(each, false));
+        for (Class<?> bean : new ApplicationClasses(context).ofBeans()) {
+            BeanMethods.forEach(bean, each -> check.check(each, bean));
         }
         return idle;
     }
 
-    private static boolean isDeprecated(Setting setting) {
-        return setting.origin().startsWith("reknit.defaults.");
-    }
-
-    private void check(Class<?> bean, boolean strict) {
-        BeanMethods.forEach(bean, each -> check(each, bean, strict));
-    }
-
-    private void check(GuardedMethod method, Class<?> bean, boolean strict) {
+    private void check(GuardedMethod method, Class<?> bean) {
         SettingException wrong = method.refusal(bean, with);
-        if (strict && wrong != null && method.refusal(bean, without) == null) {
-            throw wrong;
-        }
         if (wrong == null) {
             checkThread(method, bean);
-            for (Overridden each : method.overridden(bean, with)) {
-                if (isDeprecated(each.by())) {
-                    Environment.system()
-                            .publish(SpringCode.SPRING_VALUE_OVERRIDDEN.with(
-                                    method.site(),
-                                    each.attribute(),
-                                    each.written(),
-                                    each.by().value(),
-                                    each.by().origin()));
-                }
-            }
+        } else if (method.refusal(bean, without) == null) {
+            throw wrong;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.reknit.spring.internal.settings;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Defaults;
+import dev.reknit.runtime.config.FormerSettings;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Spelling;
 import dev.reknit.runtime.internal.Compatibility;
@@ -40,17 +41,8 @@ public final class RuntimeKeys {
     private static final Pattern WORD_START = Pattern.compile("-(\\w)");
     private static final List<String> STORE_PARTS = List.of("backup", "ship");
     private static final List<String> WHOLE = List.of(Key.ENABLED, Key.ORDER, Key.CONFIGURATION);
-    private static final List<String> OF_RUNTIME = List.of(
-            "enabled",
-            "compatibility",
-            "overrides",
-            "defaults",
-            "configs",
-            "methods",
-            "stores",
-            "locks",
-            "cloud",
-            "http");
+    private static final List<String> OF_RUNTIME =
+            List.of("enabled", "compatibility", "overrides", "configs", "methods", "stores", "locks", "cloud", "http");
 
     /** The sections that the starter binds itself, and their properties. */
     private static final Map<String, List<String>> OF_STARTER = Map.of(
@@ -80,6 +72,10 @@ public final class RuntimeKeys {
      * @throws IllegalArgumentException if there is no such property
      */
     public @Nullable String of(ConfigurationPropertyName name, boolean variable) {
+        if (name.getElement(1, Form.UNIFORM).equals("defaults")) {
+            throw new IllegalArgumentException("reknit.defaults was renamed; write reknit.overrides, or"
+                    + " reknit.configs.default if the values in annotations should win");
+        }
         List<String> rest = IntStream.range(2, name.getNumberOfElements())
                 .mapToObj(i -> name.getElement(i, Form.ORIGINAL))
                 .toList();
@@ -89,7 +85,7 @@ public final class RuntimeKeys {
         return switch (section) {
             case "enabled" -> "reknit/enabled" + among(List.of(""), rest, section);
             case "compatibility" -> Compatibility.KEY + among(List.of(""), rest, section);
-            case "overrides", "defaults" -> global("", attribute(rest));
+            case "overrides" -> global("", attribute(rest));
             case "locks" -> "reknit.locks." + among(LeaseRegistry.words(loader), rest, section);
             case "stores" -> named(rest, variable, this::ofStore, (store, property) -> STORE + store + "." + property);
             case "configs" ->
@@ -209,6 +205,11 @@ public final class RuntimeKeys {
     private String ofStore(List<String> elements) {
         if (!StateArtifacts.HAS_STORES) {
             throw new IllegalArgumentException("a store needs the dependency dev.reknit:reknit-durable");
+        }
+        for (String former : FormerSettings.OF_STORE.keySet()) {
+            if (uniform(former).equals(uniform(String.join("", elements)))) {
+                return former; // The runtime rejects it with the new name.
+            }
         }
         // ORDER_BACKUP_FOLDER is the folder of the store order-backup.
         if (elements.size() > 1

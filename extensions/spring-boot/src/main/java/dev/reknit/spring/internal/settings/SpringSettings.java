@@ -7,7 +7,6 @@ import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.MaxAttempts;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,11 +75,7 @@ public final class SpringSettings {
         SpringSettings read = new SpringSettings(context);
         for (ConfigurationPropertySource each : ConfigurationPropertySources.get(read.environment)) {
             if (each instanceof IterableConfigurationPropertySource source) {
-                source.stream()
-                        .filter(PREFIX::isAncestorOf)
-                        .sorted(Comparator.comparing(
-                                name -> name.getElement(1, Form.UNIFORM).equals("defaults")))
-                        .forEach(name -> read.add(source, name));
+                source.stream().filter(PREFIX::isAncestorOf).forEach(name -> read.add(source, name));
             }
         }
         SettingException.throwAny(read.wrong);

@@ -176,7 +176,7 @@ class StoreBackupsTest {
         NavigableMap<Long, String> states = new TreeMap<>();
         Set<Long> checked = new HashSet<>();
         try (World world = new World(World.open(disk.open()), VirtualTime.manual())) {
-            schedule(world, Map.of("to", folder.toString(), "every", "1h", "keep", "3 latest", "atEnd", "on"));
+            schedule(world, Map.of("to", folder.toString(), "every", "1h", "keep", "3 latest", "onShutdown", "on"));
             VirtualTime time = (VirtualTime) world.environment().clock();
             Stock stock = new Stock("north");
             for (int i = 0; i < 50; i++) {

@@ -155,7 +155,7 @@ class ReturnedCallsTest {
     @Test
     void lastCallOfAnEarlierVersionSkippedByTheUser_isDroppedPermanently() {
         String unused = afterCallsOfTheFirstVersion(0);
-        skip("skipEntries", positionIn(refused()));
+        skip(positionIn(refused()));
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main").goods()).hasToString("{nut=7}");
         }
@@ -184,10 +184,10 @@ class ReturnedCallsTest {
     }
 
     /** Starts such a process with a setting that discards the entry at a position, and then adds 4 nuts. */
-    private void skip(String property, long position) {
+    private void skip(long position) {
         Stock.OUTSIDE.set(() -> true);
         World world = new World(disk);
-        world.environment().configuration().set("reknit.store.default." + property, position + ", 999999");
+        world.environment().configuration().set("reknit.store.default.skipEntries", position + ", 999999");
         Stock stock = new CommandStock("main");
         assertThat(world.events(RecoveryEvent.GaveUp.class))
                 .singleElement()
@@ -200,7 +200,7 @@ class ReturnedCallsTest {
     @Test
     void callSkippedByTheUser_isDroppedPermanently_andLaterCallsAreRecovered() {
         String unused = afterCalls(2);
-        skip("giveUp", positionIn(refused()));
+        skip(positionIn(refused()));
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main").goods()).isEqualTo(Map.of("nut", 7L, "bolt", 2L));
         }

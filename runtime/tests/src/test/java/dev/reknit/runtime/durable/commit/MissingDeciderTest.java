@@ -62,11 +62,11 @@ class MissingDeciderTest {
         public void doubt(AtomicUnit unit) {}
     }
 
-    @SuppressWarnings("deprecation")
+    /** Writes the records that an application's own participant could leave in a store up to 0.1.0-M11. */
     private static void add(Stock stock, Runnable afterDecision) {
         Depot.run(() -> {
             stock.add("nut", 1);
-            AtomicUnit.current().join(new Ledger(afterDecision));
+            AtomicUnit.current().enlist(new Ledger(afterDecision));
         });
     }
 
