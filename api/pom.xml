@@ -12,8 +12,6 @@
     <description>Compares the signatures of the API and the SPI with those of the last release.</description>
 
     <properties>
-        <unit.phase>none</unit.phase>
-        <integration.groups>!smoke</integration.groups>
         <unpublished>true</unpublished>
     </properties>
 
@@ -108,16 +106,6 @@
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.junit.jupiter</groupId>
-            <artifactId>junit-jupiter</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.assertj</groupId>
-            <artifactId>assertj-core</artifactId>
-            <scope>test</scope>
         </dependency>
     </dependencies>
 

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [verify, rest, releases]
+        part: [verify, rest, release]
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
     container:
@@ -34,7 +34,7 @@ jobs:
           apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk postgresql procps
       - uses: actions/checkout@v4
         with:
-          # The tests of the last release come from the history.
+          # The manual of the last release comes from the history.
           fetch-depth: 0
       - name: Let the container's user read the history
         run: git config --global --add safe.directory "$PWD" && git config --global --add safe.directory "$PWD/.git"
@@ -56,7 +56,7 @@ jobs:
           NEWER_JAVA: ${{ steps.newer-java.outputs.path }}
         run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/run ${{ matrix.part }} -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
       - name: Show where the time went
-        if: matrix.part != 'releases'
+        if: matrix.part != 'release'
         run: bash .ci/times
       - name: Keep the test reports
         if: failure()

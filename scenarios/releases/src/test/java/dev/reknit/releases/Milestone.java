@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 record Milestone(int number, String commit, int storeFormat) {
     static final Path CHECKOUT = Path.of("../..");
 
-    private static final Pattern LINE = Pattern.compile("(\\d+) +([0-9a-f]{7,}) +(\\d+) +(yes|no)");
+    private static final Pattern LINE = Pattern.compile("(\\d+) +([0-9a-f]{7,}) +(\\d+)");
 
     static List<Milestone> all() throws IOException {
         List<Milestone> all = new ArrayList<>();
@@ -22,7 +22,7 @@ record Milestone(int number, String commit, int storeFormat) {
                 all.add(new Milestone(
                         Integer.parseInt(columns.group(1)), columns.group(2), Integer.parseInt(columns.group(3))));
             } else if (!line.startsWith("#")) {
-                throw new IOException("api/releases.txt: expected 'NUMBER COMMIT FORMAT yes|no', but found: " + line);
+                throw new IOException("api/releases.txt: expected 'NUMBER COMMIT FORMAT', but found: " + line);
             }
         }
         return all;
