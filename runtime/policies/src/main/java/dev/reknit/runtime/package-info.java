@@ -4,7 +4,7 @@
  * that has left the fast path; then {@link dev.reknit.runtime.Policy}. This package imports no policy:
  * {@link dev.reknit.runtime.PolicyFactories} finds them by name.
  *
- * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
+ * <p>The package is flat, because many of its classes use each other. Its files by subject:
  *
  * <ul>
  *   <li>Entry points for applications: {@code Reknit}, {@code Environment}, {@code Guard}, {@code PolicySettings},

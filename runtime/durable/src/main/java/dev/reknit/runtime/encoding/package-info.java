@@ -3,8 +3,8 @@
  * the classes. Start reading at {@link dev.reknit.runtime.encoding.StateWriter}. The weaver makes classes implement
  * {@link dev.reknit.runtime.encoding.Saveable}, so that they can be written.
  *
- * <p>The code is in subpackages, each of which uses only those before it in this list. This package has the released
- * classes, which must keep their names. Each belongs to one of the layers:
+ * <p>The code is in subpackages, each of which uses only those before it in this list. This package has further
+ * classes, each of which belongs to one of the layers:
  *
  * <ol>
  *   <li>{@code stored}, bytes without classes: {@code GraphMerge}, {@code RecordSink}, {@code StateReadException}.

@@ -34,7 +34,7 @@
  * <h2>Packages</h2>
  *
  * <p>This package decides when a scope opens, what it logs or copies, and in which order a rollback undoes that. It
- * also has the released types of all subjects, which keep their names. So it uses the following subpackages, and they
+ * also has the central types of all subjects. So it uses the following subpackages, and they
  * use it; among themselves, they have no cycle.
  *
  * <ul>

@@ -5,7 +5,7 @@
  * file system, {@link dev.reknit.runtime.store.Frame} and {@link dev.reknit.runtime.store.FileHeader} define the format
  * ({@code docs/reference/format.md}), and {@link dev.reknit.runtime.store.LogRecovery} runs on opening.
  *
- * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
+ * <p>The package is flat, because many of its classes use each other. Its files by subject:
  *
  * <ul>
  *   <li>The store interface: {@code Store}, {@code RecordReader}, {@code RecordWriter}, {@code RecordEraser},

@@ -1,5 +1,5 @@
 /**
- * The transactions that the writes of a run join, and the parser of a run's reason. The store's own types were released
+ * The transactions that the writes of a run join, and the parser of a run's reason. The store's own types are
  * in the parent package. Start reading at {@link dev.reknit.workflow.internal.RunStore}.
  */
 @NullMarked

@@ -2,7 +2,7 @@
  * Infers which changes a failed call has made itself, so that its rollback keeps the writes of other threads.
  * Start reading at {@link dev.reknit.runtime.state.threads.ThreadWrites}.
  *
- * <p>The undo log and its scopes know only that interface. Three released types of the root package also belong to this
+ * <p>The undo log and its scopes know only that interface. Three types of the root package also belong to this
  * subject: {@code UseLog} and {@code FieldWriters} have the barriers of woven code, and {@code InstanceLock} holds the
  * {@code WriteHistory} of an object. {@code ThreadTraits} has all traits and budgets on which the inference rests.
  *
