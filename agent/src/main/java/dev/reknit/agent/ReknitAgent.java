@@ -1,9 +1,12 @@
 package dev.reknit.agent;
 
+import dev.reknit.runtime.Gate;
+import dev.reknit.runtime.WeavingFormat;
 import java.io.File;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.net.URISyntaxException;
+import java.util.Objects;
 import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,15 @@ public final class ReknitAgent {
                 try (JarFile self = new JarFile(self())) {
                     jvm.appendToBootstrapClassLoaderSearch(self);
                 }
+            } else if (hasRuntimeOfOtherFormat()) {
+                String refusal = "reknit: ERROR agent not started code=AGENT_START_FAILED failure=the program's Reknit"
+                        + " runtime has another weaving format than the agent; use the same release for both";
+                System.err.println(refusal);
+                if (attached) {
+                    System.setProperty(Startup.ATTACHED, refusal);
+                    return;
+                }
+                System.exit(1); // The program must not run without its policies.
             }
             started = true;
             Startup.start(arguments, jvm, attached);
@@ -47,6 +59,20 @@ public final class ReknitAgent {
             System.err.println("reknit: ERROR agent not started, classes are not woven code=AGENT_START_FAILED failure="
                     .concat(failure.toString()));
             failure.printStackTrace();
+        }
+    }
+
+    /** The program's own runtime takes precedence over that in this jar if the home is the system class loader. */
+    private static boolean hasRuntimeOfOtherFormat() throws ReflectiveOperationException {
+        try {
+            Class<?> format = Class.forName("dev.reknit.runtime.WeavingFormat");
+            // The class of an unnumbered runtime is missing, or comes from this jar instead of that of the gates.
+            return format.getField("NUMBER").getInt(null) != WeavingFormat.NUMBER
+                    || !Objects.equals(
+                            format.getProtectionDomain().getCodeSource(),
+                            Gate.class.getProtectionDomain().getCodeSource());
+        } catch (ClassNotFoundException | NoClassDefFoundError unnumbered) {
+            return true;
         }
     }
 

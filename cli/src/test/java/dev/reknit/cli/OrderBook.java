@@ -25,8 +25,8 @@ import java.util.Map;
 public final class OrderBook implements Tracked, Saveable {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final DurableGate DURABLE =
-            DurableGate.of(LOOKUP, OrderBook.class.getName() + "," + Order.class.getName());
-    private static final JournalGate PLACE = JournalGate.of(LOOKUP, "place", "(JLjava/lang/String;J)V");
+            DurableGate.create(LOOKUP, OrderBook.class.getName() + "," + Order.class.getName());
+    private static final JournalGate PLACE = JournalGate.create(LOOKUP, "place", "(JLjava/lang/String;J)V");
 
     private static final String reknit$copied = "";
     private static final String reknit$state = """

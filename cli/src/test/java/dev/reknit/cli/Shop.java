@@ -32,10 +32,10 @@ import java.util.Map;
 @Checkpointed(name = "com.acme.Shop", keep = 2)
 public final class Shop implements Tracked, Saveable {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-    private static final DurableGate DURABLE = DurableGate.of(LOOKUP, Shop.class.getName());
-    private static final JournalGate SELL = JournalGate.of(LOOKUP, "sell", "(Ljava/lang/String;I)V");
+    private static final DurableGate DURABLE = DurableGate.create(LOOKUP, Shop.class.getName());
+    private static final JournalGate SELL = JournalGate.create(LOOKUP, "sell", "(Ljava/lang/String;I)V");
     private static final AtomicGate TOGETHER =
-            AtomicGate.of(LOOKUP, "together", "(Ldev/reknit/cli/Shop;Ljava/lang/Runnable;)V");
+            AtomicGate.create(LOOKUP, "together", "(Ldev/reknit/cli/Shop;Ljava/lang/Runnable;)V");
     private static final boolean reknit$effects = true;
     private static final String reknit$copied = "";
     private static final String reknit$state = """

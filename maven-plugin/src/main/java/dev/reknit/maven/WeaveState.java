@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The record that a goal leaves for the next build. Its file format is private; an unreadable file counts as absent.
+ * The record that a goal leaves for the next build. An unreadable file counts as absent. Later releases must
+ * read the originals, or a change of the plugin's version needs a clean build.
  *
  * @param fingerprint the inputs and outputs at the end of the goal; empty if it did not finish
  * @param originals the compiler's version of each class that was woven in place, by path

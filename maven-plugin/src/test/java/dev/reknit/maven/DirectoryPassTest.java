@@ -1,5 +1,6 @@
 package dev.reknit.maven;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Retry;
 import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.RuntimePart;
+import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.project.FileTrees;
 import dev.reknit.weaver.project.WeaveFailedException;
 import java.io.IOException;
@@ -14,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.ModuleVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -140,6 +144,26 @@ class DirectoryPassTest {
         build.run();
         build.version = "2";
         assertThat(build.run()).contains("2 classes looked at");
+    }
+
+    @Test
+    void outputOfAPluginWithoutAWeavingFormat_isWovenAgainFromItsOriginal() throws Exception {
+        build.run();
+        byte[] current = Files.readAllBytes(build.file(GUARDED));
+        byte[] unnumbered =
+                new String(current, ISO_8859_1).replace("format", "unused").getBytes(ISO_8859_1);
+        assertThat(ClassModelReader.whole(unnumbered).otherFormat()).isPresent();
+        Files.write(build.file(GUARDED), unnumbered);
+        Path stateFile = build.pass().stateFile();
+        WeaveState state = WeaveState.read(stateFile);
+        WeaveState.Original saved = new WeaveState.Original(original, List.of(Fingerprint.of(unnumbered)));
+        new WeaveState("", Map.of(GUARDED.replace('.', '/') + ".class", saved), List.of(), state.outcome())
+                .write(stateFile);
+
+        build.version = "2";
+        build.run();
+
+        assertThat(build.file(GUARDED)).hasBinaryContent(current);
     }
 
     @Test

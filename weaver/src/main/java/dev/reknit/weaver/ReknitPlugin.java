@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -82,8 +83,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         if (known == null) {
             known = new BuildTracking(files(classFiles), folder);
             tracking = known;
-            if (OlderRuntime.isOn(known.index())) {
-                log.warn(OlderRuntime.warning("on the class path")); // Byte Buddy does not reveal the jar.
+            if (RuntimeFormat.differsOn(known.index())) {
+                throw failure(RuntimeFormat.error("on the class path"));
             }
         }
         return known;
@@ -172,6 +173,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             throw new IllegalStateException("the class file of " + type.getName() + " was not found");
         }
         Rewrite rewrite = prepareRewrite(classFile, weaver, index, tracking);
+        failOnOtherFormats(index);
         return rewrite == null ? builder : builder.visit(rewrite);
     }
 
@@ -182,6 +184,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private @Nullable Rewrite prepareRewrite(
             byte[] classFile, Weaver weaver, ClassIndex index, @Nullable BuildTracking tracking) {
         ClassModel model = index.whole(classFile);
+        failOnOtherFormats(index);
         ClassPlan requested = weaver.plan(model, classFile, index);
         failOnErrors(requested.problems());
         // A woven class is not woven again, but the classes of its state may have changed since.
@@ -213,6 +216,16 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read the class file of " + name, failure);
         }
+    }
+
+    /** The errors name no jar, because Byte Buddy does not reveal it. */
+    private void failOnOtherFormats(ClassIndex index) {
+        failOnErrors(index.otherFormats().entrySet().stream()
+                .map(each -> Problem.at(
+                        each.getKey().replace('/', '.'),
+                        Problem.Severity.ERROR,
+                        WeavingFormat.mismatch(each.getValue())))
+                .toList());
     }
 
     private void failOnErrors(List<Problem> problems) {

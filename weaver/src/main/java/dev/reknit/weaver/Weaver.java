@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
@@ -177,6 +178,9 @@ public final class Weaver {
      */
     public Weaving weave(byte[] classFile, ClassIndex index) {
         ClassModel type = index.whole(classFile);
+        if (type.otherFormat().isPresent()) {
+            return rejectWoven(type);
+        }
         ClassPlan requested = plan(type, classFile, index);
         if (type.isWoven()) {
             return acceptWoven(type, requested, classFile, index);
@@ -195,6 +199,15 @@ public final class Weaver {
             woven = rewritten == null ? woven : rewritten;
         }
         return new Weaving(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index));
+    }
+
+    /** Reports a class that another release has woven. It stays as it is, and the runtime rejects its first use. */
+    private Weaving rejectWoven(ClassModel type) {
+        letPass(type.name());
+        String mismatch = WeavingFormat.mismatch(type.otherFormat().orElseThrow());
+        Problem error = Problem.at(type.binaryName(), Problem.Severity.ERROR, mismatch);
+        return new Weaving(
+                null, /* alreadyWoven= */ false, new ClassReport(type.binaryName(), List.of(), List.of(error)));
     }
 
     /** Reports a class that is already woven. It stays as it is, but still affects the decisions on other classes. */

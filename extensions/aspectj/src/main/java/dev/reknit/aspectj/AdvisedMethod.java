@@ -61,7 +61,7 @@ final class AdvisedMethod {
         Checkpointed checkpointed = declared.annotation(Checkpointed.class);
         CheckpointedBody state = checkpointed == null
                 ? null
-                : new CheckpointedBody(CheckpointGate.of(lookup, name, type.toMethodDescriptorString()));
+                : new CheckpointedBody(CheckpointGate.create(lookup, name, type.toMethodDescriptorString()));
         return new AdvisedMethod(MethodGuard.of(lookup, name, type), state, recorded);
     }
 

@@ -32,7 +32,7 @@ final class FilledField {
 
     private FilledField(Class<?> owner, String name) {
         MethodHandles.Lookup lookup = AdvisedClass.lookup(owner);
-        redundant = RedundantField.of(lookup, name);
+        redundant = RedundantField.create(lookup, name);
         site = new Site(owner, name);
         try {
             Field found = owner.getDeclaredField(name);

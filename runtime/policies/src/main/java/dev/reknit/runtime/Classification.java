@@ -248,17 +248,6 @@ public final class Classification {
     }
 
     /**
-     * Classifies the failure of an attempt.
-     *
-     * @deprecated Use {@link #verdict}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Verdict ofAttempt(@Nullable Object self, Throwable failure, Object callee, @Nullable Object[] arguments) {
-        return verdict(self, null, failure);
-    }
-
-    /**
      * Classifies a failure by its causes, and then by its suppressed exceptions. For example, a refused connection
      * shows that the last request was not executed, but a suppressed timeout shows that an earlier one may have been.
      */
@@ -593,16 +582,6 @@ public final class Classification {
             }
         }
         return shown;
-    }
-
-    /**
-     * Keeps enclosing calls from retrying a failure.
-     *
-     * @deprecated A {@link Run} does this when it ends.
-     */
-    @Deprecated
-    public void markInDoubt(@Nullable Object self, Throwable failure) {
-        DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
     }
 
     // ---- doubts about a verdict of "not executed", which Repeats must resolve before it repeats a call

@@ -46,7 +46,7 @@ public final class Declared {
     //
     //                               Reknit's call policy   any other policy      modifier
     //   woven, guards != null       nowhere                the declaring class   all places
-    //   woven by an early release   the declaring class    the declaring class   all places
+    //   woven for state only        the declaring class    the declaring class   all places
     //   not woven, body == null     all places             all places            all places
 
     /** The package of Reknit's annotations. */
@@ -70,7 +70,7 @@ public final class Declared {
     /** The method that holds the original body; null if the method is not woven. */
     private final @Nullable Method body;
 
-    /** The weaver's record of the policies; null if the method is not woven, or its weaver wrote none. */
+    /** The weaver's record of the policies; null unless the method has woven call policies. */
     private final @Nullable Guards guards;
 
     // The next three fields are computed on first use; a race only repeats the computation.
@@ -263,31 +263,21 @@ public final class Declared {
         }
         // An attribute that is written with its default value shows only in the weaver's record or in the class file.
         Set<String> names = new HashSet<>();
-        List<String> recorded = recordedAttributes(type);
-        if (recorded.contains(Guards.UNKNOWN)) {
+        if (guards != null && woven().contains(type.getSimpleName())) {
+            String prefix = type.getSimpleName() + ".";
+            Arrays.stream(guards.explicit())
+                    .filter(each -> each.startsWith(prefix))
+                    .forEach(each -> names.add(each.substring(prefix.length())));
+        } else {
             names.addAll(explicit(body, type));
             names.addAll(explicit(findPlace(type), type));
         }
-        String prefix = type.getSimpleName() + ".";
-        recorded.stream()
-                .filter(each -> each.startsWith(prefix))
-                .forEach(each -> names.add(each.substring(prefix.length())));
         // Any other value must have been written, except in a part, where it may be a preset value of @Resilient.
         boolean isPart = names.contains(ResilientParts.MARKER);
         if (!isPart) {
             names.addAll(SyntheticAnnotation.explicit(annotation));
         }
         return names;
-    }
-
-    /**
-     * Returns the explicit attributes that the weaver has recorded for all policies, such as {@code Retry.maxRetries};
-     * only {@link Guards#UNKNOWN} if it has not recorded those of the given policy.
-     */
-    private List<String> recordedAttributes(Class<? extends Annotation> policy) {
-        return guards == null || !woven().contains(policy.getSimpleName())
-                ? List.of(Guards.UNKNOWN)
-                : List.of(guards.explicit());
     }
 
     /**

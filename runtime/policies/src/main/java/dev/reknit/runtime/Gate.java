@@ -57,9 +57,7 @@ import org.jspecify.annotations.Nullable;
  * A call that needs a run before its first attempt takes the <i>detour</i>: a {@link Detour} is thrown into the
  * wrapper's catch block, which passes it to {@link #failed}.
  *
- * <p>Each call site of an admission has its own JIT profile, so the policies can be inlined. Classes that were woven
- * before successes could be counted call {@link #enter} instead of {@link #begin}, and take the detour while counting
- * is on.
+ * <p>Each call site of an admission has its own JIT profile, so the policies can be inlined.
  *
  * <p>The plan is built when it is first needed. If that fails, an error is logged and the method runs unguarded until a
  * later call builds it; if a class of the runtime is missing, the call fails instead. Thread-safe.
@@ -68,8 +66,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gate {
     // Woven code calls these methods, in this order:
-    // - To start: ownWay() or way() if the method has slots. Otherwise one of three, by how the class was woven:
-    //   begin() in a wrapper, enter() in the wrapper of an earlier weaver, detour() in a class woven after loading.
+    // - To start: ownWay() or way() if the method has slots. Otherwise begin() in a wrapper, or detour() in a class
+    //   that was woven after loading.
     // - After an attempt of a blocking method: failed() or returned().
     // - After the first attempt of an asynchronous method: staged() or stageFailed().
     // - After a call whose declared result type may hide unfinished work: look().
@@ -139,17 +137,12 @@ public final class Gate {
      * @param slots how many admissions the woven code calls on the fast path; 0 if the weaver found that no policy
      *     needs to see a first attempt that succeeds
      */
-    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
-        return of(new GuardTarget.Named(lookup, name, descriptor), slots);
+    public static Gate create(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
+        return create(new GuardTarget.Named(lookup, name, descriptor), slots);
     }
 
-    /** Creates the gate of a method whose class an earlier weaver has stamped. The stamp is ignored. */
-    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots, long stamp) {
-        return of(lookup, name, descriptor, slots);
-    }
-
-    /** Creates the gate of any target; see {@link #of(MethodHandles.Lookup, String, String, int)}. */
-    static Gate of(GuardTarget target, int slots) {
+    /** Creates the gate of any target; see {@link #create(MethodHandles.Lookup, String, String, int)}. */
+    static Gate create(GuardTarget target, int slots) {
         return FastPaths.register(new Gate(target, slots, /* declaredQuiet= */ slots == 0));
     }
 
@@ -166,16 +159,6 @@ public final class Gate {
     // ---- the start of a call
 
     /**
-     * Begins a call in the wrapper of an earlier weaver, for a method without slots. That wrapper cannot report a
-     * success, so the call takes the detour whenever its first attempt must be seen.
-     */
-    public void enter(@Nullable Object self) {
-        if (!quiet && !tryQuietPath() && mustSeeFirstAttempt(lookUpWay(self))) {
-            throw Detour.TAKEN;
-        }
-    }
-
-    /**
      * Returns whether a way needs a run from the start, counts successes, or tracks non-idempotent calls in first
      * attempts.
      */
@@ -184,8 +167,8 @@ public final class Gate {
     }
 
     /**
-     * Begins a call of a method without slots. Unlike {@link #enter}, it keeps the call on the fast path if its success
-     * only has to be reported.
+     * Begins a call of a method without slots. The call stays on the fast path if its success only has to be
+     * reported.
      *
      * @return the way to notify when the call has {@linkplain Way#succeeded succeeded}; null if that is not needed
      */
@@ -582,5 +565,15 @@ public final class Gate {
                                     .with(result.getClass().getName(), fix)
                                     .text()));
         }
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
+        throw WeavingFormat.unnumbered();
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots, long stamp) {
+        throw WeavingFormat.unnumbered();
     }
 }

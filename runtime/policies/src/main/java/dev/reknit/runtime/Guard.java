@@ -50,8 +50,8 @@ public final class Guard {
 
     private Guard(Site site, GuardedLambda blocking, GuardedLambda asynchronous) {
         this.site = site;
-        calls = Gate.of(blocking, Way.SLOTS);
-        stages = Gate.of(asynchronous, Way.SLOTS);
+        calls = Gate.create(blocking, Way.SLOTS);
+        stages = Gate.create(asynchronous, Way.SLOTS);
     }
 
     /**

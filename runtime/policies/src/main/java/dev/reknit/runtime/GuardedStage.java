@@ -41,16 +41,6 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /**
-     * Creates the stage of a call in the context of the current thread.
-     *
-     * @deprecated Use {@link #GuardedStage(CapturedContext)}.
-     */
-    @Deprecated
-    public GuardedStage(Environment environment) {
-        this(CapturedContext.of(environment, GuardedStage.class));
-    }
-
-    /**
      * Creates the stage of a call.
      *
      * @param onAbandoned runs when an attempt or delay ends after this stage is done; at most once for each

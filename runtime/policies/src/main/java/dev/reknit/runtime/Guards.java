@@ -30,12 +30,9 @@ public @interface Guards {
      */
     String[] lockFree() default {};
 
-    /** The value of {@link #explicit} in classes woven by earlier versions. */
-    String UNKNOWN = "?";
-
     /**
      * Returns the attributes that are set explicitly although they equal their defaults, such as
      * {@code Retry.maxRetries}.
      */
-    String[] explicit() default UNKNOWN;
+    String[] explicit() default {};
 }

@@ -59,7 +59,7 @@ public final class InterceptedMethod implements Guarded {
         this.policies = List.copyOf(policies);
         this.exceptions = exceptions;
         PlanBuilder.link(this, null, Environment.current(), Overrides.none(method, bean));
-        this.gate = Gate.of(new GuardTarget.Found(this), Way.SLOTS);
+        this.gate = Gate.create(new GuardTarget.Found(this), Way.SLOTS);
     }
 
     /** Runs a call through the policies, and returns its result or stage. */

@@ -109,7 +109,7 @@ public final class MethodGuard {
         GuardedMethod method = blocking ? woven.blocking() : woven;
         MethodGuard guard = new MethodGuard(
                 method.site().owner(),
-                Gate.of(new GuardTarget.Found(method), Way.SLOTS),
+                Gate.create(new GuardTarget.Found(method), Way.SLOTS),
                 method.asynchronous() && method.deferred() == null,
                 method.method().getReturnType() == Object.class);
         // The guard has a gate of its own. Find the one in the woven class, whose policies the attempts must skip.
@@ -128,7 +128,7 @@ public final class MethodGuard {
     public static MethodGuard forPlanning(GuardedMethod method) {
         return new MethodGuard(
                 method.site().owner(),
-                Gate.of(new GuardTarget.Found(method), Way.SLOTS),
+                Gate.create(new GuardTarget.Found(method), Way.SLOTS),
                 /* returnsStage= */ false,
                 /* returnsObject= */ false);
     }

@@ -19,16 +19,14 @@ public final class MethodStatus {
     private final Class<?> bean;
     private final Site site;
     private final MeterSet meters;
-    private final long knownSince;
 
     private volatile Plan plan = Plan.EMPTY;
 
     MethodStatus(Class<?> bean, Guarded method, Environment environment) {
         this.bean = bean;
         this.site = method.site();
-        this.knownSince = environment.clock().nanoTime();
         this.meters = new MeterSet(environment.metrics(), bean.getName() + "." + method.name());
-        meters.watchOutagesSince(knownSince, new NanoTime(environment.clock()));
+        meters.watchOutagesSince(environment.clock().nanoTime(), new NanoTime(environment.clock()));
     }
 
     /**
@@ -50,11 +48,6 @@ public final class MethodStatus {
     /** The method. */
     public Site site() {
         return site;
-    }
-
-    /** Returns when the status was created, by the clock of its environment. */
-    public long knownSince() {
-        return knownSince;
     }
 
     /** Returns the record of the periods in which calls failed. */

@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)
 public @interface Woven {
+    /** The {@link WeavingFormat} of the class. */
+    int format() default WeavingFormat.NONE;
+
     /**
      * The rules that applied to the class, in the weaver's own format. An incremental build reads them to report on
      * unchanged classes.

@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * Reads from a class file which attributes of an annotation are set explicitly, since reflection merges them with the
  * defaults. It is used for code for which no weaver has recorded these attributes in {@link Guards}: client interfaces,
- * aspects, fields and classes woven by earlier versions.
+ * aspects and fields.
  */
 final class WrittenAttributes {
     private static final ClassValue<Map<String, Set<String>>> BY_CLASS = new ClassValue<>() {

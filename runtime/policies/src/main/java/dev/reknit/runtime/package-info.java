@@ -30,15 +30,14 @@
  *       {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
  *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
- *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code StrayAttempt},
- *       {@code CapturedContext}, {@code Carried}.
+ *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code CapturedContext}.
  *   <li>Events, traces and management: {@code AttemptEvents}, {@code EventDelivery},
  *       {@code BrokenListeners}, {@code ListenerFrame},
  *       {@code EventCounts}, {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code Observer},
  *       {@code Observers}, {@code Managed}, {@code MethodStatus}, {@code Description}.
  *   <li>Services and modules: {@code Parts}, {@code InstanceSource}, {@code FaultInjection}, {@code RateLimitStore},
  *       {@code RateLimitStores}, {@code WorkflowPolicies}, {@code OpenPackages}, {@code PackageOpener},
- *       {@code PoliciesOpener}, {@code ContainerMade}, {@code GeneratedClasses}.
+ *       {@code PoliciesOpener}, {@code GeneratedClasses}.
  * </ul>
  */
 @NullMarked

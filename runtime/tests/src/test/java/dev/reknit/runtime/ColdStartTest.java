@@ -39,9 +39,9 @@ class ColdStartTest {
     private static final String WITHOUT_PLAN = """
             Admission Admission$1 Admission$2 Admission$3 Classification Declared Detour Environment EventDelivery
             Environment$Callbacks FastPaths Gate GuardTarget GuardTarget$Named Guarded LazyConfiguration PerClass Plan
-            PolicyFactories PolicyFactory States States$1 States$Table Way event.Event event.Listener event.Site
-            internal.SourceProbe internal.StackReserve metrics.Metrics repeat.AttemptMark repeat.FirstAttempts$Effect
-            time.Clock time.Scheduler time.SystemTime ~Classifier ~Key ~Verdict$Repeat
+            PolicyFactories PolicyFactory States States$1 States$Table Way WeavingFormat event.Event event.Listener
+            event.Site internal.SourceProbe internal.StackReserve metrics.Metrics repeat.AttemptMark
+            repeat.FirstAttempts$Effect time.Clock time.Scheduler time.SystemTime ~Classifier ~Key ~Verdict$Repeat
             """;
 
     /** In addition, for a plan with a retry and a breaker. */

@@ -60,7 +60,7 @@ class UnguardedTest {
     }
 
     static final class Statics {
-        private static final Gate GATE = Gate.of(MethodHandles.lookup(), "work", "()Ljava/lang/Object;", 0);
+        private static final Gate GATE = Gate.create(MethodHandles.lookup(), "work", "()Ljava/lang/Object;", 0);
 
         @Fallback(fallbackMethod = "instance")
         static Object work() throws Throwable {

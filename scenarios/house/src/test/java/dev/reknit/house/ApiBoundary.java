@@ -68,11 +68,6 @@ final class ApiBoundary {
         return TYPES.lists(type);
     }
 
-    /** Returns whether woven code in another module can link to the type. */
-    static boolean isExported(String type) {
-        return EXPORTED.containsKey(type.replace('/', '.'));
-    }
-
     /** Returns the types that a source file names in full, as in imports. */
     static Stream<String> usedBySource(String text) {
         return namedIn(text.replace('.', '/'));

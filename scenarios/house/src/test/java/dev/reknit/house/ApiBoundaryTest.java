@@ -43,11 +43,4 @@ class ApiBoundaryTest {
                 .contains("dev/reknit/Retry")
                 .allMatch(ApiBoundary::isDocumented);
     }
-
-    @Test
-    void wovenClasses_linkOnlyToExportedTypes() throws IOException {
-        assertThat(ApiBoundary.usedByClasses(House.root().resolve("scenarios/by-maven-plugin/target/classes")))
-                .contains("dev/reknit/runtime/Gate")
-                .allMatch(ApiBoundary::isExported);
-    }
 }

@@ -17,7 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,7 @@ public final class ClassIndex {
     private final Map<String, Boolean> passOn = new ConcurrentHashMap<>();
 
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
+    private final Map<String, Integer> otherFormats = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
     private final EphemeralTypes ephemerals;
     private final NamedConstants constants;
@@ -146,7 +149,16 @@ public final class ClassIndex {
         return declared(ClassModelReader.whole(classFile));
     }
 
+    /** Returns the formats of the classes read so far that another release has woven, sorted by internal name. */
+    public Map<String, Integer> otherFormats() {
+        return new TreeMap<>(otherFormats);
+    }
+
     private ClassModel declared(ClassModel type) {
+        OptionalInt format = type.otherFormat();
+        if (format.isPresent()) {
+            otherFormats.put(type.name(), format.getAsInt());
+        }
         if (library != null && library.contains(type.name())) {
             library.adjust(type);
         }

@@ -1,8 +1,10 @@
 package dev.reknit.weaver.model;
 
+import dev.reknit.runtime.WeavingFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,16 @@ public record ClassModel(
     /** Whether it has the annotation that marks a woven class. */
     public boolean isWoven() {
         return annotation(Marks.WOVEN).isPresent();
+    }
+
+    /** Returns the weaving format of a woven class that this release can neither run nor weave; otherwise empty. */
+    public OptionalInt otherFormat() {
+        AnnotationModel woven = annotation(Marks.WOVEN).orElse(null);
+        if (woven == null) {
+            return OptionalInt.empty();
+        }
+        int format = woven.values().get("format") instanceof Integer number ? number : WeavingFormat.NONE;
+        return format == WeavingFormat.NUMBER ? OptionalInt.empty() : OptionalInt.of(format);
     }
 
     /** Whether it is a copy of a library's class. Other classes must treat it as the original, which may be loaded. */

@@ -8,6 +8,9 @@ public final class Marks {
     /** The descriptor of the annotation on a woven class. */
     public static final String WOVEN = "Ldev/reknit/runtime/Woven;";
 
+    /** The internal name of the class that checks the format of each woven class. */
+    public static final String WEAVING_FORMAT = "dev/reknit/runtime/WeavingFormat";
+
     /** The descriptor of the annotation that marks a parameter as the key. */
     public static final String KEY = "Ldev/reknit/Key;";
 
@@ -31,6 +34,9 @@ public final class Marks {
 
     /** The constant of a saveable class that describes its fields. */
     public static final String STATE = PREFIX + "state";
+
+    /** The constant with the weaving format of a saveable class, whose objects recovery creates without a constructor. */
+    public static final String FORMAT = PREFIX + "format";
 
     /**
      * The constant that marks a saveable class of a jar or folder without checkpointed classes. The agent weaves such a

@@ -99,6 +99,11 @@ final class ClassPath implements Closeable {
         return path.toAbsolutePath().normalize();
     }
 
+    /** Returns the first folder or jar that has a file. */
+    Optional<Path> elementWith(String file) {
+        return elements.stream().filter(each -> contains(each, file)).findFirst();
+    }
+
     /** Returns whether a folder or jar has a file. */
     boolean contains(Path element, String file) {
         return Files.isDirectory(element)

@@ -6,7 +6,6 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ final class OtherModules {
             return false;
         }
         try {
-            ClassModel type = ClassModelReader.whole(classFile);
+            ClassModel type = index.whole(classFile);
             return !type.isWoven() && !weaver.plan(type, classFile, index).isEmpty();
         } catch (ClassFileException unreadable) {
             return false;

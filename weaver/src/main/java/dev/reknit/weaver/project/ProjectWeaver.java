@@ -1,7 +1,8 @@
 package dev.reknit.weaver.project;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.weaver.ModuleDeclaration;
-import dev.reknit.weaver.OlderRuntime;
+import dev.reknit.weaver.RuntimeFormat;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
@@ -97,18 +98,19 @@ public final class ProjectWeaver {
         Map<String, byte[]> libraryClasses = libraries.weave(inputs.libraries());
         addToReport(libraries.problems);
         reportSettings();
+        reportOtherFormats(classPath);
         RuntimePart needed = RuntimePart.neededBy(wovenClasses.values());
         ModuleDeclaration module = declareRuntime(needed);
         List<RuntimePart> available =
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
-        String olderRuntime = !wovenClasses.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
+        String otherRuntime = !wovenClasses.isEmpty() && RuntimeFormat.differsOn(index) ? classPath.runtimeRelease() : null;
         return new WovenProject(
                 rewritten,
                 libraryClasses,
                 wovenClasses.keySet(),
                 needed,
                 available,
-                olderRuntime,
+                otherRuntime,
                 module,
                 report,
                 failures);
@@ -191,6 +193,24 @@ public final class ProjectWeaver {
         }
         problems.addAll(OtherModules.unwoven(inputs.otherModules(), index));
         addToReport(problems);
+    }
+
+    /** Reports each jar or folder that another release has woven, if weaving has read one of its classes. */
+    private void reportOtherFormats(ClassPath classPath) {
+        Map<Path, Problem> problems = new TreeMap<>();
+        index.otherFormats().forEach((name, format) -> {
+            // The output folder may still have the woven libraries of an earlier build, which this build replaces.
+            classPath
+                    .elementWith(name + ".class")
+                    .filter(each -> !classes.containsKey(name + ".class") && !each.equals(inputs.resources()))
+                    .ifPresent(each -> problems.putIfAbsent(
+                            each,
+                            Problem.at(
+                                    each.toString(),
+                                    Problem.Severity.ERROR,
+                                    "its class " + name.replace('/', '.') + " " + WeavingFormat.mismatch(format))));
+        });
+        addToReport(List.copyOf(problems.values()));
     }
 
     /**

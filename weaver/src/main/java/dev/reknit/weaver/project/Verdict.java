@@ -2,7 +2,7 @@ package dev.reknit.weaver.project;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.ModuleDeclaration;
-import dev.reknit.weaver.OlderRuntime;
+import dev.reknit.weaver.RuntimeFormat;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.check.Problem;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Logs all problems of a project, then decides whether the build continues. Each instance is used once. */
 final class Verdict {
-    /** The warnings that never fail a build, not even a strict one, because earlier releases accepted such code. */
+    /** The warnings that never fail a build, not even a strict one, because no warning can be suppressed. */
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
             WeaveCode.FAILED_RESULT_COMMITTED,
             WeaveCode.RETRY_WITHOUT_ROLLBACK,
@@ -98,8 +98,8 @@ final class Verdict {
             failureReasons.add("woven classes call " + missing + ", which is not on the class path of this project; "
                     + tool.howToAdd(missing));
         }
-        if (project.olderRuntime() != null) {
-            log(/* fails= */ false, OlderRuntime.warning(project.olderRuntime()));
+        if (project.otherRuntime() != null) {
+            failureReasons.add(RuntimeFormat.error(project.otherRuntime()));
         }
         ModuleDeclaration module = project.module();
         if (module != null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param guarded the paths of the woven classes, including those that were woven before
  * @param needed the part of the runtime that the woven classes call
  * @param available the parts of the runtime on the class path
- * @param olderRuntime the release of that runtime, if it is older than the weaver; otherwise null
+ * @param otherRuntime the release of that runtime, if it has another weaving format; otherwise null
  * @param module the module declaration after weaving; null if there is no declaration or no woven class
  * @param failures the classes that could not be processed, by name
  */
@@ -27,7 +27,7 @@ public record WovenProject(
         Set<String> guarded,
         RuntimePart needed,
         List<RuntimePart> available,
-        @Nullable String olderRuntime,
+        @Nullable String otherRuntime,
         @Nullable ModuleDeclaration module,
         WeaveReport report,
         Map<String, RuntimeException> failures) {

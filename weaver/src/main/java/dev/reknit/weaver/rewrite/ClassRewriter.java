@@ -1,5 +1,6 @@
 package dev.reknit.weaver.rewrite;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
@@ -408,7 +409,7 @@ public final class ClassRewriter extends ClassVisitor {
         return all;
     }
 
-    /** Creates the constants at the start of the class initializer. */
+    /** Checks the weaving format and creates the constants, at the start of the class initializer. */
     private final class Initializer extends MethodVisitor {
         Initializer(MethodVisitor next) {
             super(OpenedClassReader.ASM_API, next);
@@ -417,6 +418,8 @@ public final class ClassRewriter extends ClassVisitor {
         @Override
         public void visitCode() {
             super.visitCode();
+            Emitter.pushInt(mv, WeavingFormat.NUMBER);
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, Marks.WEAVING_FORMAT, "require", "(I)V", false);
             for (Constant each : allConstants()) {
                 each.initialize(mv, type.name());
             }

@@ -5,7 +5,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A constant that a woven class holds: one of the runtime's objects, made by a static {@code of(Lookup, name, …)}.
+ * A constant that a woven class holds: one of the runtime's objects, made by a static {@code create(Lookup, name, …)}.
  *
  * @param field the name of the static field
  * @param type the internal name of the object's class
@@ -48,7 +48,7 @@ record Constant(
         code.visitMethodInsn(
                 Opcodes.INVOKESTATIC,
                 type,
-                "of",
+                "create",
                 parameters.append(")").append(fieldDescriptor()).toString(),
                 false);
         code.visitFieldInsn(Opcodes.PUTSTATIC, owner, field, fieldDescriptor());

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -12,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +48,7 @@ public final class RuleMarks {
         return marks;
     }
 
-    /** Returns the {@code @Woven} annotation with the marks of a plan. */
+    /** Returns the {@code @Woven} annotation with the weaving format and the marks of a plan. */
     public static AnnotationModel annotation(ClassPlan plan) {
         List<Object> marks = new ArrayList<>(plan.rules());
         for (MethodPlan method : plan.methods()) {
@@ -58,7 +60,11 @@ public final class RuleMarks {
                 each.fromRules().forEach((attribute, place) -> marks.add(place + SEPARATOR + member + "." + attribute));
             }
         }
-        return new AnnotationModel(Marks.WOVEN, marks.isEmpty() ? Map.of() : Map.of("rules", marks));
+        Map<String, Object> values = new TreeMap<>(Map.of("format", WeavingFormat.NUMBER));
+        if (!marks.isEmpty()) {
+            values.put("rules", marks);
+        }
+        return new AnnotationModel(Marks.WOVEN, values);
     }
 
     private static String member(MethodModel method, String policy) {

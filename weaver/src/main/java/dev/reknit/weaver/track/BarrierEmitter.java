@@ -76,10 +76,8 @@ final class BarrierEmitter {
     /** Calls the method that {@link Members} adds to the declaring class, which logs the fields of the target. */
     void beforeLoggedWrite(String accessibleOwner, TrackedClass declaring, FieldModel field, int valueSlots) {
         copyTargetToTop(code, valueSlots);
-        if (declaring.numbersFields()) {
-            code.visitLdcInsn(declaring.bitOf(field));
-        }
-        call(accessibleOwner, Names.TOUCH, "L" + declaring.name() + (declaring.numbersFields() ? ";I" : ";"));
+        code.visitLdcInsn(declaring.bitOf(field));
+        call(accessibleOwner, Names.TOUCH, "L" + declaring.name() + ";I");
     }
 
     /** Reports the target of a write to an unlogged field, such as a public one. */

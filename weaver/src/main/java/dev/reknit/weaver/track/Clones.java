@@ -32,7 +32,7 @@ final class Clones extends MethodVisitor {
         if (name.equals("clone") && descriptor.equals(DESCRIPTOR) && isOfObject(owner)) {
             if (nest.hasMark(type.name())) {
                 copied(Names.MARKED);
-                super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "newborn", "()J", false);
+                super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "initialMark", "()J", false);
                 super.visitMethodInsn(Opcodes.INVOKEINTERFACE, Names.MARKED, Names.MARK, "(J)V", true);
             }
             if (nest.find(type.name()) != null) {

@@ -107,12 +107,12 @@ final class DirtyChecks extends Operands {
     private void writeField(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.declaringNonFinal(owner, name, descriptor);
         Kind object = operand(Type.getType(descriptor).getSize());
-        if (declaring == null || !declaring.hasMark() || !mayBeVisible(object) || isLoggedInScope(object)) {
+        if (declaring == null || !mayBeVisible(object) || isLoggedInScope(object)) {
             super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
             return;
         }
         FieldModel logged = declaring.loggedField(name, descriptor);
-        if (codeKind == Code.OUTSIDE_OF_SCOPES && logged != null && declaring.numbersFields() && !isNew(object)) {
+        if (codeKind == Code.OUTSIDE_OF_SCOPES && logged != null && !isNew(object)) {
             // Tells the rollbacks of other threads that the field is not theirs to restore.
             BarrierEmitter.copyTargetToTop(mv, Type.getType(descriptor).getSize());
             mv.visitLdcInsn(declaring.bitOf(logged));
@@ -204,7 +204,7 @@ final class DirtyChecks extends Operands {
 
     /** Whether a field may lead to an untracked object, and its class has the method that notifies the holder. */
     private static boolean reportsRead(TrackedClass declaring, String field) {
-        return declaring.reportsReads() && declaring.reachingUntracked().contains(field);
+        return declaring.reachingUntracked().contains(field);
     }
 
     /**

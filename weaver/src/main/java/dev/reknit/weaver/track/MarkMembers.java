@@ -91,13 +91,13 @@ final class MarkMembers {
         code.visitEnd();
     }
 
-    /** Generates {@code long newborn = UndoLog.newborn(); if (newborn != 0) { self.mark = newborn; }}. */
+    /** Generates {@code long newborn = UndoLog.initialMark(); if (newborn != 0) { self.mark = newborn; }}. */
     private void writeBorn() {
         int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
         MethodVisitor code = into.visitMethod(access, Names.BORN, "(L" + owner + ";)V", null, null);
         Label done = new Label();
         code.visitCode();
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "newborn", "()J", false);
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "initialMark", "()J", false);
         code.visitVarInsn(Opcodes.LSTORE, 1);
         code.visitVarInsn(Opcodes.LLOAD, 1);
         code.visitInsn(Opcodes.LCONST_0);

@@ -69,8 +69,6 @@ final class Members {
             writeSave();
             writeTouch();
             writeTouchWithoutLog();
-            writeTouchOfAnyField("");
-            writeTouchOfAnyField(Names.LOG_DESCRIPTOR);
             writePlain();
         }
         if (tracked.hasArrayField()) {
@@ -359,17 +357,6 @@ final class Members {
         code.visitInsn(Opcodes.POP);
         callStatic(code, owner, Names.WROTE, "(" + ownerDescriptor + "I)V");
         endMethod(code, Opcodes.RETURN, 4, 2);
-    }
-
-    /** Generates the barrier without a bit, which classes that an earlier version has woven call. */
-    private void writeTouchOfAnyField(String log) {
-        MethodVisitor code = beginBarrier(Names.TOUCH, log);
-        code.visitInsn(Opcodes.ICONST_M1);
-        if (!log.isEmpty()) {
-            code.visitVarInsn(Opcodes.ALOAD, 1);
-        }
-        callStatic(code, owner, Names.TOUCH, "(" + ownerDescriptor + "I" + log + ")V");
-        endMethod(code, Opcodes.RETURN, 3, 2);
     }
 
     /**

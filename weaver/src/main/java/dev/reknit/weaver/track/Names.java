@@ -1,7 +1,6 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.FormerNames;
-import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.Recorded;
@@ -95,7 +94,6 @@ final class Names {
     /** The methods that write the non-final fields: one to the undo log, and one to a store. */
     static final String SAVE = Marks.PREFIX + "save";
 
-    static final String SAVEABLE = Type.getInternalName(Saveable.class);
     static final String SAVEABLE_FACE = Type.getInternalName(dev.reknit.runtime.encoding.bytebuddy.MockAccess.class);
     static final String WRITER = Type.getInternalName(StateWriter.class);
     static final String READER = Type.getInternalName(StateReader.class);
@@ -113,25 +111,17 @@ final class Names {
 
     /** Whether objects of a woven class log their changes. */
     static boolean isTracked(ClassModel woven) {
-        return has(woven, TRACKED, TRACKED_FACE);
+        return woven.interfaces().contains(TRACKED_FACE);
     }
 
     /** Returns whether instances of a woven class have a mark field. */
     static boolean isMarked(ClassModel woven) {
-        return has(woven, MARKED, MARKED_FACE);
+        return woven.interfaces().contains(MARKED_FACE);
     }
 
     /** Whether objects of a woven class can be saved. */
     static boolean isSaveable(ClassModel woven) {
-        return has(woven, SAVEABLE, SAVEABLE_FACE);
-    }
-
-    /**
-     * Returns whether a woven class implements the runtime interface {@code itself} or its subinterface {@code face}.
-     * Classes woven by earlier versions implement {@code itself} directly.
-     */
-    private static boolean has(ClassModel woven, String itself, String face) {
-        return woven.interfaces().contains(face) || woven.interfaces().contains(itself);
+        return woven.interfaces().contains(SAVEABLE_FACE);
     }
 
     /** Returns the name of the variant of a method body that runs while a scope is open. */

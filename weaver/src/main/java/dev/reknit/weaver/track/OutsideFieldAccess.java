@@ -264,11 +264,6 @@ final class OutsideFieldAccess {
         Set<String> logged = Set.of(names.split(","));
         FieldChoice choice =
                 new FieldChoice(index, /* hasIndirectWrites= */ false, (owner, field) -> logged.contains(field.name()));
-        // Earlier versions did not generate the methods that notify the keeper, so barriers must not call missing ones.
-        boolean hasMark = type.method(Names.WROTE, "(L" + type.name() + ";Z)V").isPresent();
-        boolean reportsReads = type.method(Names.MET, "(L" + type.name() + ";Ljava/lang/Object;)V")
-                .isPresent();
-        return NestChoice.describeFields(choice, type)
-                .asWoven(hasMark, reportsReads, type.field(Names.OWN).isPresent());
+        return NestChoice.describeFields(choice, type);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Inserts the test that diverts a method to its body with barriers if a scope is open:
  *
  * <pre>{@code
- * if (UndoLog.flag() != 0) {
+ * if (UndoLog.scopeFlag() != 0) {
  *     UndoLog log = UndoLog.current();
  *     if (log != null) {
  *         return reknit$scoped$book(log, order);
@@ -51,7 +51,7 @@ final class Prologue extends MethodVisitor {
         super.visitLabel(start);
         Label outside = new Label();
         Label body = new Label();
-        super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "flag", "()I", false);
+        super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "scopeFlag", "()I", false);
         super.visitJumpInsn(Opcodes.IFEQ, body);
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR, false);
         super.visitInsn(Opcodes.DUP);

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.state.Initializer;
 import dev.reknit.weaver.check.state.TransientInitializers;
@@ -118,6 +119,7 @@ final class SavedMembers {
         }
         Limits.checkText(lines);
         addConstant(Marks.STATE, "Ljava/lang/String;", lines.toString());
+        addConstant(Marks.FORMAT, "I", WeavingFormat.NUMBER);
     }
 
     private static void appendFormerNames(StringBuilder line, List<AnnotationModel> annotations) {

@@ -22,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  *     {@code Object} or a {@code List}. Reading such a field needs a barrier, so that a call can copy the value
  * @param reachingUntracked the names of the fields, logged or copied, through which code may reach an array or an
  *     untracked object at any depth. Reading such a field notifies the keeper, which must then compare that object
- * @param hasMark whether its instances have a mark field; classes woven by the earliest versions have none
- * @param reportsReads whether it has the generated method that notifies the keeper of such a read; earlier versions
- *     omitted it from a class that has only collections
- * @param numbersFields whether its barriers take the {@linkplain #bitOf bit} of the written field; those of earlier versions do not
  */
 public record TrackedClass(
         String name,
@@ -34,32 +30,7 @@ public record TrackedClass(
         List<FieldModel> logged,
         List<FieldModel> copied,
         Set<String> uncertain,
-        Set<String> reachingUntracked,
-        boolean hasMark,
-        boolean reportsReads,
-        boolean numbersFields) {
-
-    /** Describes a class that this version weaves. */
-    TrackedClass(
-            String name,
-            @Nullable String trackedSuperclass,
-            int level,
-            List<FieldModel> logged,
-            List<FieldModel> copied,
-            Set<String> uncertain,
-            Set<String> reachingUntracked) {
-        this(
-                name,
-                trackedSuperclass,
-                level,
-                logged,
-                copied,
-                uncertain,
-                reachingUntracked,
-                /* hasMark= */ true,
-                /* reportsReads= */ true,
-                /* numbersFields= */ true);
-    }
+        Set<String> reachingUntracked) {
 
     /**
      * Returns the logged fields that classes outside the nest can access, and need barriers for. A final field needs
@@ -114,21 +85,6 @@ public record TrackedClass(
             }
         }
         return null;
-    }
-
-    /** Returns this description for a class that an earlier build has woven. */
-    TrackedClass asWoven(boolean withMark, boolean withReadReports, boolean withBits) {
-        return new TrackedClass(
-                name,
-                trackedSuperclass,
-                level,
-                logged,
-                copied,
-                uncertain,
-                reachingUntracked,
-                withMark,
-                withMark && withReadReports,
-                withBits);
     }
 
     /** Returns whether a logged field is not final, so that its old value may have to be logged. */

@@ -74,7 +74,7 @@ public final class Fakes {
 
     /** The fake of a journal's gate. */
     public record Gate(String name, String descriptor) {
-        public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor) {
+        public static Gate create(MethodHandles.Lookup lookup, String name, String descriptor) {
             return new Gate(name, descriptor);
         }
 
@@ -117,7 +117,7 @@ public final class Fakes {
 
     /** The fake of a durable class's gate. */
     public record Durable(Class<?> owner, String classes) {
-        public static Durable of(MethodHandles.Lookup lookup, String classes) {
+        public static Durable create(MethodHandles.Lookup lookup, String classes) {
             call("durable " + classes);
             return new Durable(lookup.lookupClass(), classes);
         }

@@ -114,34 +114,6 @@ class JournalModeTest {
     }
 
     @Test
-    void superclassWithoutTouchBarriers_hasCallsLogged() {
-        ClassIndex plain = ClassIndex.of(Modes.class.getClassLoader());
-        String parent = Type.getInternalName(Modes.Tokens.class);
-        byte[] woven = Weaver.standard()
-                .with(TrackingDecisions.ofAll(plain))
-                .weave(plain.read(parent), plain)
-                .classFile();
-        byte[] old = new String(woven, ISO_8859_1)
-                .replace(Marks.EFFECTS, "reknit$unused1")
-                .replace(Marks.TOUCHES, "reknit$unused2")
-                .getBytes(ISO_8859_1);
-        ClassIndex index = new ClassIndex(name -> name.equals(parent) ? old : plain.read(name));
-        byte[] child = plain.read(Type.getInternalName(Modes.MoreTokens.class));
-
-        assertThat(Weaver.standard()
-                        .plan(ClassModelReader.whole(child), child, index)
-                        .journal()
-                        .reason())
-                .contains("Modes$Tokens", "earlier version; compile and weave it again");
-        ClassIndex again = new ClassIndex(name -> name.equals(parent) ? woven : plain.read(name));
-        assertThat(Weaver.standard()
-                        .plan(ClassModelReader.whole(child), child, again)
-                        .journal()
-                        .reason())
-                .isNull();
-    }
-
-    @Test
     void rule_canJournalAMethod_butCannotSetTheMode() {
         assertThat(planWithRule("Journaled").journal().reason()).contains("(last)");
         assertThat(planWithRule("Checkpointed(journal = CALLS)").problems())

@@ -7,7 +7,7 @@ import java.lang.invoke.MethodHandles;
 
 /** Opens scopes around code, as a woven method does. */
 final class Scopes {
-    private static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
+    private static final CheckpointGate GATE = CheckpointGate.create(MethodHandles.lookup(), "call", "()V");
 
     private Scopes() {}
 

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
@@ -64,8 +65,8 @@ public final class AtomicGate {
     }
 
     /** Creates the gate of a method. A woven class's initializer calls this, so all setup is left to the first call. */
-    public static AtomicGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
-        return new AtomicGate(CheckpointGate.of(lookup, name, descriptor), /* alternate= */ null);
+    public static AtomicGate create(MethodHandles.Lookup lookup, String name, String descriptor) {
+        return new AtomicGate(CheckpointGate.create(lookup, name, descriptor), /* alternate= */ null);
     }
 
     /**
@@ -73,7 +74,7 @@ public final class AtomicGate {
      * needed, since it may stand in for a database that is down.
      */
     static AtomicGate ofAlternate(MethodHandles.Lookup lookup, String name, String descriptor, Site alternate) {
-        return new AtomicGate(CheckpointGate.of(lookup, name, descriptor), alternate);
+        return new AtomicGate(CheckpointGate.create(lookup, name, descriptor), alternate);
     }
 
     /**
@@ -295,5 +296,10 @@ public final class AtomicGate {
                 meters.took(Environment.current().clock().nanoTime() - began, sampleWeight);
             }
         }
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static AtomicGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
+        throw WeavingFormat.unnumbered();
     }
 }

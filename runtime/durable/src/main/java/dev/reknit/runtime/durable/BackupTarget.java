@@ -105,20 +105,6 @@ public final class BackupTarget {
     }
 
     /**
-     * Opens the newest state that was shipped here; null if there is none.
-     *
-     * @deprecated Use {@link #site}.
-     */
-    @Deprecated
-    public @Nullable Folder readShippedStore() {
-        try (Standby site = site()) {
-            return site == null ? null : SiteRepositories.readStore(location.text(), loader);
-        } catch (IOException e) {
-            throw StoreException.on("Cannot read the store that was shipped to " + this, e);
-        }
-    }
-
-    /**
      * Locks the repository for writing, and creates it if necessary.
      *
      * @param knownId the id that the repository must have; empty to accept any

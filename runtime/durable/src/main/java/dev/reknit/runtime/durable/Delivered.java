@@ -85,7 +85,7 @@ public abstract class Delivered {
                 return new Operation(
                         Delivered.class.getDeclaredMethod(name, parameters),
                         MethodHandles.dropReturn(call),
-                        JournalGate.of(LOOKUP, name, declared.toMethodDescriptorString()));
+                        JournalGate.create(LOOKUP, name, declared.toMethodDescriptorString()));
             } catch (ReflectiveOperationException impossible) {
                 throw new AssertionError(impossible);
             }

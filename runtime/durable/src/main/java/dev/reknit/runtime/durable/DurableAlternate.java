@@ -29,7 +29,7 @@ final class DurableAlternate implements StandInScope {
     @Override
     public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
         String descriptor = GuardedMethod.descriptor(method);
-        JournalGate gate = JournalGate.of(lookup, method.getName(), descriptor);
+        JournalGate gate = JournalGate.create(lookup, method.getName(), descriptor);
         return AlternateScope.around(lookup, method, alternate, (self, result) -> save(gate, self, result));
     }
 

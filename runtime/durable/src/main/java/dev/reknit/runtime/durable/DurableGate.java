@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.StandInScope;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -59,7 +60,7 @@ public final class DurableGate {
      * @param lookup a lookup with full access to the class
      * @param classes the comma-separated names of the classes that the weaver found in the state
      */
-    public static DurableGate of(MethodHandles.Lookup lookup, String classes) {
+    public static DurableGate create(MethodHandles.Lookup lookup, String classes) {
         DurableGate gate = new DurableGate(lookup, classes);
         GATES.get(lookup.lookupClass()).set(gate);
         return gate;
@@ -143,8 +144,14 @@ public final class DurableGate {
         DurableClass known = type;
         if (known == null) {
             known = DurableClass.of(lookup, classes, methods -> OutboxFields.register(lookup, methods));
+            var unused = known.types(); // Rejects a part of another weaving format before the store opens.
             type = known;
         }
         return known;
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static DurableGate of(MethodHandles.Lookup lookup, String classes) {
+        throw WeavingFormat.unnumbered();
     }
 }

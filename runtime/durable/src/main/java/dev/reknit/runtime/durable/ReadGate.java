@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.durable.commit.EarlyReads;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.journal.JournalOwner;
@@ -76,7 +77,7 @@ public final class ReadGate {
      *
      * @param name the name of the class, which woven code passes to every gate
      */
-    public static ReadGate of(MethodHandles.Lookup lookup, String name) {
+    public static ReadGate create(MethodHandles.Lookup lookup, String name) {
         ReadGate gate = new ReadGate(lookup);
         GATES.get(lookup.lookupClass()).set(gate);
         return gate;
@@ -199,5 +200,10 @@ public final class ReadGate {
                         .asType(MethodType.genericMethodType(type.parameterCount() + 1))
                         .asSpreader(Object[].class, type.parameterCount()),
                 type.returnType());
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static ReadGate of(MethodHandles.Lookup lookup, String name) {
+        throw WeavingFormat.unnumbered();
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.durable.registry.SubclassKind;
 import dev.reknit.runtime.durable.replica.Replica;
@@ -71,7 +72,7 @@ public final class ReplicaGate {
      *
      * @param name the name of the class, for messages
      */
-    public static ReplicaGate of(MethodHandles.Lookup lookup, String name) {
+    public static ReplicaGate create(MethodHandles.Lookup lookup, String name) {
         return new ReplicaGate(lookup, name);
     }
 
@@ -166,5 +167,10 @@ public final class ReplicaGate {
             methods.put(method, known);
         }
         return ((ReplicaSet) replicas).call(known, arguments);
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static ReplicaGate of(MethodHandles.Lookup lookup, String name) {
+        throw WeavingFormat.unnumbered();
     }
 }

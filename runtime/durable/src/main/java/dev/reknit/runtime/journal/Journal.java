@@ -187,37 +187,6 @@ public final class Journal {
     }
 
     /**
-     * As the other {@code resume}, with only the records that are still in the journal.
-     *
-     * @deprecated misses the records in packs; pass a {@link RecordSource}
-     */
-    @Deprecated
-    public ReplayResult resume(
-            Object self,
-            long number,
-            long after,
-            long hash,
-            StateTypes types,
-            LongFunction<@Nullable Object> objects,
-            ReplayListener listener) {
-        LoggedObject logged = index.find(number);
-        RecordSource inLog = new RecordSource() {
-            @Override
-            public @Nullable LoggedObject logged() {
-                return logged;
-            }
-
-            @Override
-            public void read(long position, RecordReader reader) {
-                if (logged != null && logged.last() > position) {
-                    index.read(store(), logged, logged.firstAfter(position), reader);
-                }
-            }
-        };
-        return resume(self, inLog, number, after, hash, types, objects, listener);
-    }
-
-    /**
      * Replays past calls on a past state of the object. The journal is not changed, so a full checkpoint has to follow.
      *
      * @param records passes on the declarations, calls and abort records after that state; it is called more than once
@@ -562,11 +531,6 @@ public final class Journal {
 
     public JournaledMethods methods() {
         return methods;
-    }
-
-    /** Adds context to a failure: returns an exception of the same kind, with a text prepended to its message. */
-    public static StoreException told(String what, StoreException why) {
-        return ObjectLog.withContext(what, why);
     }
 
     /** Names the object for messages: {@code OrderBook "main"}. */

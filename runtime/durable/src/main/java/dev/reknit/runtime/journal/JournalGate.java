@@ -1,6 +1,7 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.commands.CommandCall;
 import dev.reknit.runtime.journal.commands.CurrentCall;
@@ -66,14 +67,14 @@ public final class JournalGate {
     private record CachedMethod(JournaledMethods methods, JournaledMethod method) {}
 
     private JournalGate(MethodHandles.Lookup lookup, String name, String descriptor) {
-        this.gate = CheckpointGate.of(lookup, name, descriptor);
+        this.gate = CheckpointGate.create(lookup, name, descriptor);
         this.declaringClass = lookup.lookupClass();
         this.name = name;
         this.descriptor = descriptor;
     }
 
     /** Creates the guard of a method. Called by the initializer of a woven class. */
-    public static JournalGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
+    public static JournalGate create(MethodHandles.Lookup lookup, String name, String descriptor) {
         return new JournalGate(lookup, name, descriptor);
     }
 
@@ -98,8 +99,7 @@ public final class JournalGate {
     }
 
     /**
-     * Opens a call whose body runs on this thread. Code that earlier releases have woven calls this method directly,
-     * instead of {@link #begin}.
+     * Opens a call whose body runs on this thread.
      *
      * @throws dev.reknit.StateCaptureException if a part cannot be captured
      * @throws dev.reknit.CheckpointDeadlockException if waiting for the object's lock would deadlock
@@ -276,5 +276,10 @@ public final class JournalGate {
         protected static void awaitLater(Runnable wait) {
             DEFERRED_WAIT.set(wait);
         }
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static JournalGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
+        throw WeavingFormat.unnumbered();
     }
 }

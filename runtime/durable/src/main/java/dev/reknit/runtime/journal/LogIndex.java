@@ -336,18 +336,6 @@ public final class LogIndex implements RecordReader {
     }
 
     /**
-     * Forgets the records of an object in the journal.
-     *
-     * @deprecated leaves its entry in a pack visible; pass the position of the tombstone
-     */
-    @Deprecated
-    public synchronized void forget(String name, @Nullable String key) {
-        long number = numberOf(name, key);
-        removeName(new Named(name, key), number);
-        objects.remove(number);
-    }
-
-    /**
      * Returns the tombstones that are not yet in a pack, with their positions. This is the live map, because a deletion
      * removes its tombstone from it after erasing that record.
      */

@@ -235,16 +235,6 @@ public final class LoggedObject {
     }
 
     /**
-     * Returns whether the object has no record after the given checkpoint. Ignores {@code end}.
-     *
-     * @deprecated {@link #firstAfter} skips the records of other objects by itself
-     */
-    @Deprecated
-    public boolean skipIfIdleSince(long checkpoint, long end) {
-        return last <= checkpoint;
-    }
-
-    /**
      * Returns the position of the object's last record in the log at or before the given position; 0 if there is none.
      */
     public synchronized long lastUpTo(long position) {
@@ -285,16 +275,6 @@ public final class LoggedObject {
      */
     public synchronized long undecidedUpTo(long position) {
         return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
-    }
-
-    /**
-     * Returns whether any record of this object is aborted.
-     *
-     * @deprecated Use {@link #isAborted}.
-     */
-    @Deprecated
-    public synchronized boolean hasAborted() {
-        return abortPositions != null && !abortPositions.isEmpty();
     }
 
     /** Returns whether the record at a position is aborted. */

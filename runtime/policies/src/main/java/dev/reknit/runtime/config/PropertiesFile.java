@@ -49,16 +49,6 @@ public final class PropertiesFile {
         return file;
     }
 
-    /**
-     * Returns the settings of a file.
-     *
-     * @deprecated Use {@link #read}.
-     */
-    @Deprecated
-    public static List<Setting> parse(String name, byte[] content) throws IOException {
-        return read(name, content).settings();
-    }
-
     /** Returns the settings in file order, each with {@code name:line} as its origin. */
     public List<Setting> settings() {
         return settings;

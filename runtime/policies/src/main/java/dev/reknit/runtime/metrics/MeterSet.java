@@ -186,18 +186,6 @@ public final class MeterSet {
         }
     }
 
-    /**
-     * Records the outages of the subject from now on, and returns the record.
-     *
-     * @deprecated Use {@link #watchOutagesSince}.
-     */
-    @Deprecated
-    public Outages watchOutages(LongSupplier nanoTime) {
-        Outages watched = new Outages(this, nanoTime, nanoTime.getAsLong());
-        outages = watched;
-        return watched;
-    }
-
     /** Records the outages of a method since a time. The record is created when {@link #outages} is first called. */
     public void watchOutagesSince(long nanos, LongSupplier nanoTime) {
         watchedSinceNanos = nanos;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedField;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
@@ -49,7 +50,7 @@ public final class RedundantField {
      * @param lookup a lookup with the access rights of the woven class
      * @param fieldName the name of the field
      */
-    public static RedundantField of(MethodHandles.Lookup lookup, String fieldName) {
+    public static RedundantField create(MethodHandles.Lookup lookup, String fieldName) {
         return new RedundantField(lookup, fieldName);
     }
 
@@ -195,5 +196,10 @@ public final class RedundantField {
         return annotation == null
                 ? site.toString()
                 : site + ", " + annotation.strategy() + " over " + annotation.from();
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static RedundantField of(MethodHandles.Lookup lookup, String fieldName) {
+        throw WeavingFormat.unnumbered();
     }
 }

@@ -124,15 +124,15 @@ class FrontTest {
 
         @Redundant(from = "all", ejectAfter = 0, skipOn = IOException.class)
         final All field =
-                (All) RedundantField.of(MethodHandles.lookup(), "field").instance(this);
+                (All) RedundantField.create(MethodHandles.lookup(), "field").instance(this);
 
         @Redundant(from = "all", strategy = Strategy.ROUND_ROBIN)
         final All turns =
-                (All) RedundantField.of(MethodHandles.lookup(), "turns").instance(this);
+                (All) RedundantField.create(MethodHandles.lookup(), "turns").instance(this);
 
         @Redundant(from = "all", strategy = Strategy.LEAST_LOADED)
         final All leastLoaded =
-                (All) RedundantField.of(MethodHandles.lookup(), "leastLoaded").instance(this);
+                (All) RedundantField.create(MethodHandles.lookup(), "leastLoaded").instance(this);
 
         Service(All... all) {
             this.all = List.of(all);

@@ -37,7 +37,7 @@ class GroupConcurrencyTest {
     }
 
     private static final class Service {
-        private static final RedundantField MIRROR = RedundantField.of(MethodHandles.lookup(), "mirror");
+        private static final RedundantField MIRROR = RedundantField.create(MethodHandles.lookup(), "mirror");
         private final CopyOnWriteArrayList<Mirror> mirrors = new CopyOnWriteArrayList<>();
 
         @Redundant(

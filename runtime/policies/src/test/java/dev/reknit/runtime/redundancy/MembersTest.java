@@ -30,7 +30,7 @@ class MembersTest {
 
         @Redundant(from = "mirrors")
         final Mirror mirror =
-                (Mirror) RedundantField.of(MethodHandles.lookup(), "mirror").instance(this);
+                (Mirror) RedundantField.create(MethodHandles.lookup(), "mirror").instance(this);
 
         Service(Members<Responder> mirrors) {
             this.mirrors = mirrors;

@@ -65,7 +65,7 @@ class PoolArgumentsTest {
     }
 
     private Disk field(String name) {
-        return (Disk) RedundantField.of(MethodHandles.lookup(), name).instance(this);
+        return (Disk) RedundantField.create(MethodHandles.lookup(), name).instance(this);
     }
 
     @AfterEach

@@ -53,7 +53,7 @@ class PoolHealthTest {
         final Mirror panicking = field("panicking");
 
         private Mirror field(String name) {
-            return (Mirror) RedundantField.of(MethodHandles.lookup(), name).instance(this);
+            return (Mirror) RedundantField.create(MethodHandles.lookup(), name).instance(this);
         }
     }
 

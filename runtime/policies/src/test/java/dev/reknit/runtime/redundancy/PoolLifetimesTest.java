@@ -25,7 +25,7 @@ class PoolLifetimesTest {
 
     @Redundant(from = "mirrors")
     private final Mirror mirror =
-            (Mirror) RedundantField.of(MethodHandles.lookup(), "mirror").instance(this);
+            (Mirror) RedundantField.create(MethodHandles.lookup(), "mirror").instance(this);
 
     @AfterEach
     void unbind() {

@@ -73,7 +73,7 @@ class PoolStrategyTest {
 
         @Redundant(from = "keyed", strategy = Strategy.ROUND_ROBIN)
         final Keyed sticky =
-                (Keyed) RedundantField.of(MethodHandles.lookup(), "sticky").instance(this);
+                (Keyed) RedundantField.create(MethodHandles.lookup(), "sticky").instance(this);
 
         private final Map<Mirror, Integer> weights = new HashMap<>();
 
@@ -82,7 +82,7 @@ class PoolStrategyTest {
         }
 
         private Mirror field(String name) {
-            return (Mirror) RedundantField.of(MethodHandles.lookup(), name).instance(this);
+            return (Mirror) RedundantField.create(MethodHandles.lookup(), name).instance(this);
         }
 
         private boolean isGood(String result) {

@@ -45,15 +45,15 @@ class PoolVoteTest {
 
         @Redundant(from = "mirrors", strategy = Strategy.VOTE, failOn = IOException.class, ejectAfter = 2)
         final Mirror votes =
-                (Mirror) RedundantField.of(MethodHandles.lookup(), "votes").instance(this);
+                (Mirror) RedundantField.create(MethodHandles.lookup(), "votes").instance(this);
 
         @Redundant(from = "mirrors", strategy = Strategy.VOTE, agree = "sameLetter", weight = "weight")
         final Mirror loose =
-                (Mirror) RedundantField.of(MethodHandles.lookup(), "loose").instance(this);
+                (Mirror) RedundantField.create(MethodHandles.lookup(), "loose").instance(this);
 
         @Redundant(from = "sensors", strategy = Strategy.VOTE, tolerance = 0.11)
         final Sensor sensor =
-                (Sensor) RedundantField.of(MethodHandles.lookup(), "sensor").instance(this);
+                (Sensor) RedundantField.create(MethodHandles.lookup(), "sensor").instance(this);
 
         private boolean sameLetter(String one, String other) {
             return one.charAt(0) == other.charAt(0);

@@ -149,7 +149,7 @@ class ProbeTest {
         }
 
         <F> F field(Class<F> type, String name) {
-            return type.cast(RedundantField.of(MethodHandles.lookup(), name).instance(this));
+            return type.cast(RedundantField.create(MethodHandles.lookup(), name).instance(this));
         }
     }
 

@@ -70,12 +70,12 @@ class RecoveryBlockTest {
         private static final MethodHandles.Lookup SELF = MethodHandles.lookup();
         private static final String SYNC = "(Ljava/lang/String;)Ljava/lang/String;";
         private static final String ASYNC = "(Ljava/lang/String;)Ljava/util/concurrent/CompletableFuture;";
-        private static final Gate PLAIN = Gate.of(SELF, "plain", SYNC, 0);
-        private static final Gate TESTED = Gate.of(SELF, "tested", SYNC, 0);
-        private static final Gate RETRIED = Gate.of(SELF, "retried", SYNC, 0);
-        private static final Gate LATER_PLAIN = Gate.of(SELF, "laterPlain", ASYNC, 0);
-        private static final Gate LATER_TESTED = Gate.of(SELF, "laterTested", ASYNC, 0);
-        private static final Gate LATER_RETRIED = Gate.of(SELF, "laterRetried", ASYNC, 0);
+        private static final Gate PLAIN = Gate.create(SELF, "plain", SYNC, 0);
+        private static final Gate TESTED = Gate.create(SELF, "tested", SYNC, 0);
+        private static final Gate RETRIED = Gate.create(SELF, "retried", SYNC, 0);
+        private static final Gate LATER_PLAIN = Gate.create(SELF, "laterPlain", ASYNC, 0);
+        private static final Gate LATER_TESTED = Gate.create(SELF, "laterTested", ASYNC, 0);
+        private static final Gate LATER_RETRIED = Gate.create(SELF, "laterRetried", ASYNC, 0);
 
         /** The outcome of each method: an exception to throw, or a value to return. */
         final Map<String, Object> does = new HashMap<>();

@@ -184,7 +184,7 @@ class RedundantFieldErrorsTest {
     private static Object field(String name) {
         try {
             MethodHandles.Lookup own = MethodHandles.privateLookupIn(Wrong.class, MethodHandles.lookup());
-            return RedundantField.of(own, name).instance(name.equals("shared") ? null : new Wrong());
+            return RedundantField.create(own, name).instance(name.equals("shared") ? null : new Wrong());
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }

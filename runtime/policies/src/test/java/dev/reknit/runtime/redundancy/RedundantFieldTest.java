@@ -39,9 +39,9 @@ class RedundantFieldTest {
 
     /** As woven: fields are filled right after the super-constructor call, before any initializer. */
     private static final class Service {
-        private static final RedundantField MIRROR = RedundantField.of(MethodHandles.lookup(), "mirror");
-        private static final RedundantField TURNS = RedundantField.of(MethodHandles.lookup(), "turns");
-        private static final RedundantField STRICT = RedundantField.of(MethodHandles.lookup(), "strict");
+        private static final RedundantField MIRROR = RedundantField.create(MethodHandles.lookup(), "mirror");
+        private static final RedundantField TURNS = RedundantField.create(MethodHandles.lookup(), "turns");
+        private static final RedundantField STRICT = RedundantField.create(MethodHandles.lookup(), "strict");
         private final List<Object> mirrors;
 
         @Redundant(
@@ -341,9 +341,9 @@ class RedundantFieldTest {
     private static final class Forms extends Base {
         private static final RedundantField[] FIELDS = Stream.of(
                         "list", "array", "stream", "deque", "supplier", "method")
-                .map(name -> RedundantField.of(MethodHandles.lookup(), name))
+                .map(name -> RedundantField.create(MethodHandles.lookup(), name))
                 .toArray(RedundantField[]::new);
-        private static final RedundantField SHARED = RedundantField.of(MethodHandles.lookup(), "shared");
+        private static final RedundantField SHARED = RedundantField.create(MethodHandles.lookup(), "shared");
         private static final List<Mirror> ALL = new CopyOnWriteArrayList<>();
         private final Mirror[] inArray;
         private boolean streamClosed;

@@ -26,7 +26,7 @@ class StageFailoverTest {
     }
 
     private static final class Service {
-        private static final RedundantField MIRROR = RedundantField.of(MethodHandles.lookup(), "mirror");
+        private static final RedundantField MIRROR = RedundantField.create(MethodHandles.lookup(), "mirror");
         private final List<Mirror> mirrors;
 
         @Redundant(from = "mirrors", ejectAfter = 2, failOn = IOException.class)

@@ -66,18 +66,6 @@ public final class SiteRepositories {
         }
     }
 
-    /**
-     * Opens, for reading, the newest state of the store that was shipped to a site. The folder is empty if no store was
-     * shipped.
-     */
-    public static Folder readStore(String address, @Nullable ClassLoader loader) throws IOException {
-        return open(retrying(address, loader), site -> {
-            Download download = new Download(site, ObjectName.STORE);
-            Manifest latest = download.latest();
-            return new ShippedFolder(download, latest == null ? Map.of() : latest.files());
-        });
-    }
-
     private static Folder open(Site site, Parallel.Operation<Site, Folder> opener) throws IOException {
         try {
             return opener.apply(site);

@@ -38,7 +38,7 @@ public final class AlternateScope implements StandInScope {
             Invoker alternate,
             @Nullable BiConsumer<Object, @Nullable Object> save) {
         String descriptor = GuardedMethod.descriptor(method);
-        CheckpointGate gate = CheckpointGate.of(lookup, method.getName(), descriptor);
+        CheckpointGate gate = CheckpointGate.create(lookup, method.getName(), descriptor);
         return (self, arguments) -> {
             CommitListener listener =
                     self == null ? null : InstanceLock.of(self).listener();

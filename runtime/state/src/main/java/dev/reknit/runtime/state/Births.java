@@ -113,7 +113,7 @@ public final class Births {
         if (knownFor != log.epoch() || depth != log.depth()) {
             mayBeReplayed = log.scopes().mayBeReplayed() || log.isInRepeatable();
             long birth = log.epoch() | BORN | (mayBeReplayed ? LOGGED : 0);
-            // The code of earlier releases does not report its transient fields.
+            // Code without use barriers does not report its transient fields.
             current = log.scopes().innermost().hasUseBarriers() ? birth : 0;
             searchNewScopes();
             knownFor = log.epoch();

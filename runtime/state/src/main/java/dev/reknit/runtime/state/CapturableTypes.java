@@ -88,24 +88,6 @@ public final class CapturableTypes {
 
     // ---- the classes and fields of libraries
 
-    /**
-     * Does nothing.
-     *
-     * @deprecated A class belongs to the application if it is woven.
-     */
-    @Deprecated
-    public static void addApplication(Class<?> type) {}
-
-    /**
-     * Returns the package of a class name, followed by the separator.
-     *
-     * @deprecated Packages do not identify the application. Use {@link #isLibrary}.
-     */
-    @Deprecated
-    public static String packagesOf(String name, char separator) {
-        return name.substring(0, name.lastIndexOf(separator) + 1);
-    }
-
     /** Returns whether a class is not woven as state, so that its transient fields may hold data. */
     public static boolean isLibrary(Class<?> type) {
         return Libraries.isLibrary(type);

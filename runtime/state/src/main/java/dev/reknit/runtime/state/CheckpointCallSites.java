@@ -23,6 +23,6 @@ public final class CheckpointCallSites {
      */
     public static CallSite gate(MethodHandles.Lookup caller, String method, MethodType type, String descriptor) {
         return CallSites.constant(
-                caller, type, method + descriptor, () -> CheckpointGate.of(caller, method, descriptor));
+                caller, type, method + descriptor, () -> CheckpointGate.create(caller, method, descriptor));
     }
 }

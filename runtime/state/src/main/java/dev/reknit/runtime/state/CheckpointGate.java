@@ -4,6 +4,7 @@ import dev.reknit.Atomic;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
@@ -75,7 +76,7 @@ public final class CheckpointGate {
      * @param name the method's name
      * @param descriptor its descriptor
      */
-    public static CheckpointGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
+    public static CheckpointGate create(MethodHandles.Lookup lookup, String name, String descriptor) {
         return new CheckpointGate(lookup, name, descriptor);
     }
 
@@ -85,7 +86,7 @@ public final class CheckpointGate {
      */
     public static CheckpointGate ofAttempts(
             MethodHandles.Lookup lookup, String name, String descriptor, boolean withArguments) {
-        CheckpointGate gate = of(lookup, name, descriptor);
+        CheckpointGate gate = create(lookup, name, descriptor);
         gate.linked = Optional.of(
                 CheckpointPlan.ofAttempts(lookup, GuardedMethod.find(lookup, name, descriptor), withArguments));
         return gate;
@@ -97,7 +98,7 @@ public final class CheckpointGate {
      */
     @Internal
     public CheckpointGate forTransaction() {
-        CheckpointGate gate = of(lookup, name, descriptor);
+        CheckpointGate gate = create(lookup, name, descriptor);
         gate.linked = Objects.requireNonNull(linked).map(CheckpointPlan::forTransaction);
         return gate;
     }
@@ -108,7 +109,7 @@ public final class CheckpointGate {
      */
     @Internal
     public CheckpointGate detachedFrom(@Nullable Object self) {
-        CheckpointGate gate = of(lookup, name, descriptor);
+        CheckpointGate gate = create(lookup, name, descriptor);
         gate.linked = link().map(plan -> plan.detachedFrom(self));
         return gate;
     }
@@ -315,5 +316,10 @@ public final class CheckpointGate {
             Environment.current().publish(new Event.PlanFailed(new Site(lookup.lookupClass(), name + "()"), failure));
             return Optional.empty();
         }
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static CheckpointGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
+        throw WeavingFormat.unnumbered();
     }
 }

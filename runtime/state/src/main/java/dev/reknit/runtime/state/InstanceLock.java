@@ -642,13 +642,6 @@ public final class InstanceLock extends ReentrantLock {
         return getOwner();
     }
 
-    /** Returns whether the owner of this lock is waiting for the current thread, directly or through other threads. */
-    public boolean isOwnerWaitingForThisThread() {
-        try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for another process")) {
-            return !waiter.circleOfWaiters().isEmpty();
-        }
-    }
-
     /** Returns whether the owner thread is blocked, waiting or sleeping. Despite the name, it needs no transaction. */
     @Internal
     public boolean isHolderWaiting() {
@@ -701,25 +694,5 @@ public final class InstanceLock extends ReentrantLock {
     /** Sets the residence, through which each call excludes other processes and loads their changes. */
     public void residence(Residence own) {
         residence = own;
-    }
-
-    /**
-     * Returns the listener that {@link #tell} has set, or null.
-     *
-     * @deprecated Use {@link #listener()}.
-     */
-    @Deprecated
-    public @Nullable Changes changes() {
-        return commitListener instanceof Changes listener ? listener : null;
-    }
-
-    /**
-     * Replaces the listener.
-     *
-     * @deprecated Use {@link #listener(CommitListener)}.
-     */
-    @Deprecated
-    public void tell(@Nullable Changes listener) {
-        listener(listener);
     }
 }

@@ -448,11 +448,11 @@ public abstract class Keeper {
 
     /**
      * A quick test: the holder reports exposure, and its owner is not the keeper of the running call. That keeper's id
-     * is in the mark that the call gives to new objects, {@link UndoLog#newborn}.
+     * is in the mark that the call gives to new objects, {@link UndoLog#initialMark()}.
      */
     private static boolean mayBelongToOtherState(Marked holder) {
         long mark = holder.reknit$mark();
-        return has(mark, REPORTS_EXPOSURE) && keeperId(claimIn(holder, mark)) != keeperId(UndoLog.newborn());
+        return has(mark, REPORTS_EXPOSURE) && keeperId(claimIn(holder, mark)) != keeperId(UndoLog.initialMark());
     }
 
     private static void reportIfForeign(Marked holder, @Nullable Object part) {

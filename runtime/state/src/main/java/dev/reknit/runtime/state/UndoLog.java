@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
@@ -176,7 +177,7 @@ public final class UndoLog extends EntryStack {
      * tests the flag, so that the JIT compiler profiles each woven method separately, and omits the log lookup from
      * methods that never run in a scope.
      */
-    public static int flag() {
+    public static int scopeFlag() {
         return ScopeSlot.flag();
     }
 
@@ -399,7 +400,7 @@ public final class UndoLog extends EntryStack {
      * Returns the initial mark for an object that this thread creates, or 0 for none. An object that is created in a
      * call on a durable object may become part of its state, so it is watched from the start.
      */
-    public static long newborn() {
+    public static long initialMark() {
         UndoLog log = current();
         return log == null ? 0 : log.initialMark;
     }
@@ -790,5 +791,15 @@ public final class UndoLog extends EntryStack {
 
     Touches touches() {
         return touches;
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static int flag() {
+        throw WeavingFormat.unnumbered();
+    }
+
+    /** Rejects a class that has no {@link WeavingFormat}. */
+    public static long newborn() {
+        throw WeavingFormat.unnumbered();
     }
 }

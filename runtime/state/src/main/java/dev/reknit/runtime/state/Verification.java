@@ -172,17 +172,6 @@ public final class Verification {
         }
     }
 
-    /**
-     * Compares a durable object with stored fields whose objects have no numbers.
-     *
-     * @deprecated Pass the numbers, with which the comparison takes linear time.
-     */
-    @Deprecated
-    public static void checkCommit(
-            Object call, Object root, Function<List<Object>, Map<String, @Nullable Object>> stored) {
-        checkCommit(call, root, any -> 0, Set.of(), others -> new Decoded(stored.apply(others), Map.of()));
-    }
-
     private static AssertionError transientLost(Object call, String path, Field field) {
         Class<?> owner = field.getDeclaringClass();
         String remedy = Libraries.isLibrary(owner)

@@ -54,8 +54,8 @@ class CheckpointGateTest {
         private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
         static final CheckpointGate PLAIN = gate("plain");
         static final CheckpointGate FILTERED = gate("filtered");
-        static final CheckpointGate WITH_LIST = CheckpointGate.of(LOOKUP, "withList", "(Ljava/util/List;)V");
-        static final CheckpointGate GIVEN = CheckpointGate.of(LOOKUP, "given", "(Ljava/util/List;Ljava/util/List;)V");
+        static final CheckpointGate WITH_LIST = CheckpointGate.create(LOOKUP, "withList", "(Ljava/util/List;)V");
+        static final CheckpointGate GIVEN = CheckpointGate.create(LOOKUP, "given", "(Ljava/util/List;Ljava/util/List;)V");
         static final CheckpointGate RETRIED = gate("retried");
         static final CheckpointGate ACCEPTED = gate("accepted");
         static final CheckpointGate TEST_MISSING = gate("testMissing");
@@ -65,7 +65,7 @@ class CheckpointGateTest {
         Object part;
 
         private static CheckpointGate gate(String name) {
-            return CheckpointGate.of(LOOKUP, name, "()V");
+            return CheckpointGate.create(LOOKUP, name, "()V");
         }
 
         @Checkpointed

@@ -21,7 +21,7 @@ class LargeGraphTest {
     }
 
     static final class Book {
-        static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
+        static final CheckpointGate GATE = CheckpointGate.create(MethodHandles.lookup(), "call", "()V");
 
         final List<Object> levels = new ArrayList<>();
 

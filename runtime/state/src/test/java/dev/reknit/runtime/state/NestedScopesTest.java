@@ -33,7 +33,7 @@ class NestedScopesTest {
     static final class Viewed extends HashMap<String, String> {
         private static final long serialVersionUID = 1;
         private static final CheckpointGate GATE =
-                CheckpointGate.of(MethodHandles.lookup(), "entrySet", "()Ljava/util/Set;");
+                CheckpointGate.create(MethodHandles.lookup(), "entrySet", "()Ljava/util/Set;");
 
         private transient int calls;
 

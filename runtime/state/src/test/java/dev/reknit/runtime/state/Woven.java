@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A hand-written equivalent of a woven class and its woven subclass. */
 class Woven implements Tracked {
-    static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
+    static final CheckpointGate GATE = CheckpointGate.create(MethodHandles.lookup(), "call", "()V");
     private static final String reknit$copied = "open";
 
     private transient long reknit$stamp;

@@ -55,15 +55,6 @@ public interface SharedStore extends AutoCloseable {
             return store().failure() == null;
         }
 
-        /**
-         * Asks the server whether this process still has the object.
-         *
-         * @throws StoreException if it is unavailable
-         */
-        default boolean confirm() {
-            return isCertain();
-        }
-
         /** Drops the data that was prefetched for recovery. */
         default void recovered() {}
 

@@ -122,7 +122,7 @@ final class PoolSimulation implements Runnable {
             case FASTEST -> "fastest";
             case VOTE -> "vote";
         };
-        return (Node) RedundantField.of(MethodHandles.lookup(), field).instance(this);
+        return (Node) RedundantField.create(MethodHandles.lookup(), field).instance(this);
     }
 
     private void play() {

@@ -13,10 +13,6 @@ public interface Guarded {
     @Nullable
     Object begun(Script script) throws Throwable;
 
-    /** Like {@link #begun}, but woven by an earlier release, which takes the slow path in order to be counted. */
-    @Nullable
-    Object detour(Script script) throws Throwable;
-
     CompletionStage<@Nullable Object> stage(Script script) throws Throwable;
 
     Future<@Nullable Object> future(Script script) throws Throwable;

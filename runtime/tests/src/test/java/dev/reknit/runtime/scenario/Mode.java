@@ -32,7 +32,7 @@ public enum Mode {
 
         @Override
         Object call(Guarded guarded, Script script, VirtualTime time) throws Throwable {
-            return guarded.detour(script);
+            return guarded.begun(script);
         }
     },
     /** The method returns a future that is not a stage. */
@@ -147,7 +147,7 @@ public enum Mode {
     public String method() {
         return switch (this) {
             case BLOCKING -> "call";
-            case DETOUR -> "detour";
+            case DETOUR -> "begun";
             case FUTURE -> "future";
             case LAMBDA, LAMBDA_STAGE -> "lambda";
             default -> "stage";

@@ -15,16 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** A hand-written equivalent of a woven class. {@link Play} creates annotated copies of it. */
 public class Template implements Guarded {
     static final String CALL_DESCRIPTOR = "(Ldev/reknit/runtime/scenario/Script;)Ljava/lang/Object;";
-    private static final Gate CALL = Gate.of(MethodHandles.lookup(), "call", CALL_DESCRIPTOR, 2);
-    private static final Gate DETOUR = Gate.of(MethodHandles.lookup(), "detour", CALL_DESCRIPTOR, 0);
-    private static final Gate BEGUN = Gate.of(MethodHandles.lookup(), "begun", CALL_DESCRIPTOR, 0);
-    private static final Gate STAGE = Gate.of(
+    private static final Gate CALL = Gate.create(MethodHandles.lookup(), "call", CALL_DESCRIPTOR, 2);
+    private static final Gate BEGUN = Gate.create(MethodHandles.lookup(), "begun", CALL_DESCRIPTOR, 0);
+    private static final Gate STAGE = Gate.create(
             MethodHandles.lookup(),
             "stage",
             "(Ldev/reknit/runtime/scenario/Script;)Ljava/util/concurrent/CompletionStage;",
             2);
 
-    private static final Gate FUTURE = Gate.of(
+    private static final Gate FUTURE = Gate.create(
             MethodHandles.lookup(), "future", "(Ldev/reknit/runtime/scenario/Script;)Ljava/util/concurrent/Future;", 0);
 
     @Override
@@ -64,28 +63,6 @@ public class Template implements Guarded {
     }
 
     @Override
-    public @Nullable Object detour(Script script) throws Throwable {
-        Run run = null;
-        do {
-            Object result;
-            try {
-                if (run == null) {
-                    DETOUR.enter(this);
-                }
-                result = reknit$detour(script);
-            } catch (Throwable failure) {
-                run = DETOUR.failed(run, null, null, failure, this, new Object[] {script});
-                continue;
-            }
-            if (run == null) {
-                return result;
-            }
-            run = DETOUR.returned(run, null, null, result, this, new Object[] {script});
-        } while (!run.isOver());
-        return run.value();
-    }
-
-    @Override
     public @Nullable Object begun(Script script) throws Throwable {
         Way way = null;
         Run run = null;
@@ -112,10 +89,6 @@ public class Template implements Guarded {
     }
 
     private @Nullable Object reknit$begun(Script script) throws Throwable {
-        return script.attempt();
-    }
-
-    private @Nullable Object reknit$detour(Script script) throws Throwable {
         return script.attempt();
     }
 
@@ -155,7 +128,7 @@ public class Template implements Guarded {
     public Future<@Nullable Object> future(Script script) throws Throwable {
         Future<@Nullable Object> future;
         try {
-            FUTURE.enter(this);
+            var unused = FUTURE.begin(this);
             future = reknit$future(script);
         } catch (Throwable failure) {
             return (Future<@Nullable Object>) FUTURE.stageFailed(null, null, failure, this, new Object[] {script});

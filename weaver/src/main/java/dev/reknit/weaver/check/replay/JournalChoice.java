@@ -103,9 +103,8 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
 
     /**
      * Chooses effects, unless there is a reason to log calls. The first reason found counts: an annotation, the
-     * superclass, state that was woven without the necessary barriers, or state that only replay can restore. A class
-     * that is already woven keeps its mode. It does not fall back to calls now, and is not warned of missing barriers,
-     * since its own weaving has made the choice.
+     * superclass, or state that only replay can restore. A class that is already woven keeps its mode, since its own
+     * weaving has made the choice.
      */
     private static JournalChoice choose(Subject durable, List<MethodModel> journaled) {
         ClassModel type = durable.type();
@@ -121,13 +120,6 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             return inherited;
         }
         List<ClassModel> state = stateClasses(durable);
-        for (ClassModel each : state) {
-            if (lacksBarriers(each)) {
-                return new JournalChoice(
-                        each.binaryName() + " was woven by an earlier version; compile and weave it again",
-                        /* inferred= */ !type.isWoven());
-            }
-        }
         String replayReason =
                 declaredMode(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
         if (replayReason != null) {
@@ -180,7 +172,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         }
         return new JournalChoice(
                 "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason(),
-                choice.inferred() || lacksBarriers(parent),
+                choice.inferred(),
                 choice.fallback(),
                 List.of());
     }
@@ -237,13 +229,5 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             }
         }
         return classes;
-    }
-
-    /**
-     * Returns whether an earlier version made a class saveable ({@code STATE}) without the barriers for objects that it
-     * passes to unwoven code ({@code TOUCHES}), so that redo records would miss changes.
-     */
-    private static boolean lacksBarriers(ClassModel type) {
-        return type.field(Marks.STATE).isPresent() && type.field(Marks.TOUCHES).isEmpty();
     }
 }

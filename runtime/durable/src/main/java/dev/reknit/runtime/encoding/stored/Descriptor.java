@@ -77,18 +77,6 @@ public record Descriptor(
         return List.copyOf(fields);
     }
 
-    /**
-     * Returns the index in {@link #fields} of a field of one of the levels, compared by identity; -1 if it is absent.
-     */
-    public int indexOf(Shape.Field field) {
-        for (int i = 0; i < fields.size(); i++) {
-            if (fields.get(i) == field) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
     /** Returns the number of final fields, which an object receives when it is instantiated. */
     public int finals() {
         int count = 0;

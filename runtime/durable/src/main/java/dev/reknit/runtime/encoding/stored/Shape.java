@@ -1,6 +1,8 @@
 package dev.reknit.runtime.encoding.stored;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.WeavingFormat;
+import dev.reknit.runtime.encoding.bytebuddy.MockAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public record Shape(String name, List<String> formerNames, List<Field> fields) {
     /** The name of the constant. */
     static final String CONSTANT = "reknit$state";
+
+    /** The name of the constant that has the weaving format of a class which the weaver has made saveable. */
+    private static final String FORMAT = "reknit$format";
 
     /**
      * A saved field.
@@ -99,6 +104,10 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
      * @throws ReflectiveOperationException if the class is not woven
      */
     public static Shape of(Class<?> type) throws ReflectiveOperationException {
+        // Reading the constant initializes the class, which rejects every other numbered format.
+        if (List.of(type.getInterfaces()).contains(MockAccess.class) && !declares(type, FORMAT)) {
+            throw WeavingFormat.unnumbered(type);
+        }
         OpenPackages.share(type);
         java.lang.reflect.Field constant = type.getDeclaredField(CONSTANT);
         constant.setAccessible(true);
@@ -107,8 +116,11 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
 
     /** Returns whether a class itself, not only a superclass, was woven as a part of durable state. */
     public static boolean isWoven(Class<?> type) {
-        return Stream.of(type.getDeclaredFields())
-                .anyMatch(each -> each.getName().equals(CONSTANT));
+        return declares(type, CONSTANT);
+    }
+
+    private static boolean declares(Class<?> type, String field) {
+        return Stream.of(type.getDeclaredFields()).anyMatch(each -> each.getName().equals(field));
     }
 
     // Implemented by hand, since the generated methods take 20 ms to link.

@@ -35,7 +35,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     private final transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }

@@ -28,7 +28,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -307,7 +307,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     public TrackedArrayDeque<E> clone() {
         TrackedArrayDeque<E> copy = (TrackedArrayDeque<E>) super.clone();
         copy.elements = new Elements(copy, elements);
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

@@ -40,7 +40,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -414,7 +414,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     public Object clone() {
         TrackedArrayList<?> copy = (TrackedArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

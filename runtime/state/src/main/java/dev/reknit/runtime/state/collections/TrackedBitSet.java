@@ -24,7 +24,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -230,7 +230,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public Object clone() {
         TrackedBitSet copy = (TrackedBitSet) super.clone();
         copy.splices = new SpliceSource();
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

@@ -53,7 +53,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     transient @Nullable TrackedCopyOnWriteArraySet<E> enclosingSet;
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -429,7 +429,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public Object clone() {
         TrackedCopyOnWriteArrayList<?> copy = (TrackedCopyOnWriteArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

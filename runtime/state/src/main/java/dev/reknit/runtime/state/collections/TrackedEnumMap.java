@@ -29,7 +29,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     private transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -122,7 +122,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     public TrackedEnumMap<K, V> clone() {
         TrackedEnumMap<K, V> copy = (TrackedEnumMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

@@ -52,7 +52,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     private transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -353,7 +353,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public TrackedHashMap<K, V> clone() {
         TrackedHashMap<K, V> copy = (TrackedHashMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

@@ -26,7 +26,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     private transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -127,7 +127,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     public TrackedHashSet<E> clone() {
         TrackedHashSet<E> copy = (TrackedHashSet<E>) super.clone();
         copy.entries = copy.new Log(entries);
-        copy.mark = UndoLog.newborn();
+        copy.mark = UndoLog.initialMark();
         copy.birth = Births.now();
         return copy;
     }

@@ -33,7 +33,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     private final transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }

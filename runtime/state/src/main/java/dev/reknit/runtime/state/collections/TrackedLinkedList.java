@@ -32,7 +32,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     private final transient long birth = Births.now();
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }

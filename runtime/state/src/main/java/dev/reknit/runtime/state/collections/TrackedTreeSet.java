@@ -36,7 +36,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     transient @Nullable Object label;
 
     {
-        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
+        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * window covers those objects until the declared scope ends, which makes all their changes the thread's own.
  */
 final class OwnedState {
-    /** Null if a dependency has put the annotations of an earlier release on the class path. */
-    private static final @Nullable Class<OwnsState> ANNOTATION = findAnnotation();
-
     private final CallUses uses;
 
     /** The open windows, the newest last. They outlast the windows of the methods in which they open. */
@@ -37,15 +34,7 @@ final class OwnedState {
     }
 
     static boolean isDeclared(@Nullable Object receiver) {
-        return receiver != null && ANNOTATION != null && receiver.getClass().isAnnotationPresent(ANNOTATION);
-    }
-
-    private static @Nullable Class<OwnsState> findAnnotation() {
-        try {
-            return OwnsState.class;
-        } catch (NoClassDefFoundError missing) {
-            return null;
-        }
+        return receiver != null && receiver.getClass().isAnnotationPresent(OwnsState.class);
     }
 
     /** Returns whether a scope owns an object that it has read from a holder, which may be unknown. */

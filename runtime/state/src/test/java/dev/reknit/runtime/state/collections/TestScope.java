@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /** Imitates calls of a checkpointed method without weaving, by running a body in a scope. Scopes can be nested. */
 final class TestScope {
-    private static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
+    private static final CheckpointGate GATE = CheckpointGate.create(MethodHandles.lookup(), "call", "()V");
 
     private TestScope() {}
 

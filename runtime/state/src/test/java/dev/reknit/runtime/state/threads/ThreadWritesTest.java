@@ -27,7 +27,7 @@ class ThreadWritesTest {
 
     private static final class Receiver {
         private static final CheckpointGate GATE =
-                CheckpointGate.of(MethodHandles.lookup(), "call", "(Ljava/lang/Runnable;)V");
+                CheckpointGate.create(MethodHandles.lookup(), "call", "(Ljava/lang/Runnable;)V");
 
         @Checkpointed
         void call(Runnable body) {

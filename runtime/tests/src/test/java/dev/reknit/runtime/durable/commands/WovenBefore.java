@@ -11,13 +11,13 @@ import dev.reknit.runtime.journal.JournalGate.JournaledCall;
 import java.lang.invoke.MethodHandles;
 
 /**
- * A hand-written durable class as an earlier release wove it: without dirty flags or tracking, and with a gate that
- * lists no classes. The build does not weave it.
+ * A hand-written durable class without dirty flags or tracking, and with a gate that lists no classes.
+ * The build does not weave it.
  */
 @Checkpointed(name = "sum")
 final class WovenBefore implements Saveable {
-    private static final DurableGate DURABLE = DurableGate.of(MethodHandles.lookup(), "");
-    private static final JournalGate ADD = JournalGate.of(MethodHandles.lookup(), "add", "(I)V");
+    private static final DurableGate DURABLE = DurableGate.create(MethodHandles.lookup(), "");
+    private static final JournalGate ADD = JournalGate.create(MethodHandles.lookup(), "add", "(I)V");
     private static final String reknit$state = "sum\n~value J";
 
     long value;
