@@ -12,6 +12,8 @@
     <description>Compares the signatures of the API and the SPI with those of the last release.</description>
 
     <properties>
+        <!-- This module has no tests. -->
+        <skipTests>true</skipTests>
         <unpublished>true</unpublished>
     </properties>
 

@@ -24,5 +24,8 @@ jApiClasses.removeIf { type ->
 if (listed - broken) {
     throw new IllegalStateException("CHANGELOG.md lists ${listed - broken} as broken, but japicmp finds no such change.")
 }
-(broken - listed).each { println "Incompatible with the last release, and without an upgrade step: $it" }
+def unlisted = broken - listed
+// A type is incompatible as soon as one of its members is, so name only that member.
+unlisted.findAll { name -> !unlisted.any { it.startsWith(name + '.') || it.startsWith(name + '(') } }
+        .each { println "Restore it, or add <!-- breaks api $it --> to its upgrade step in CHANGELOG.md." }
 return jApiClasses
