@@ -133,6 +133,10 @@ public final class Console {
             case "starve" -> done(() -> Edits.starve(with[0]));
             case "index-status" -> Edits.status(with[0]);
             case "stockroom" -> Stockroom.run(with[0]);
+            case "serve-faults" -> done(() -> Workflows.serve(Faults.class));
+            case "fault" -> Faults.start(with[0]);
+            case "fault-activity" -> Faults.find(with[0]).progress().activity();
+            case "finish-fault" -> Faults.finish(with[0]);
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

@@ -3,12 +3,14 @@ package dev.reknit.releases;
 import static org.awaitility.Awaitility.await;
 
 import com.acme.released.Console;
+import com.acme.released.SampleExceptions;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +51,9 @@ public final class Freeze {
             Map.entry("shared-repairs", freeze -> freeze.inSharedStore(freeze::repairs)),
             Map.entry("stockroom", Freeze::stockroom),
             Map.entry("shared-stockroom", freeze -> freeze.inSharedStore(freeze::stockroom)),
-            Map.entry("deletion", Freeze::deletion));
+            Map.entry("deletion", Freeze::deletion),
+            Map.entry("faults", Freeze::faults),
+            Map.entry("shared-faults", freeze -> freeze.inSharedStore(freeze::faults)));
 
     private final Path folder = Files.createTempDirectory("reknit-fixture");
     private final Path target;
@@ -377,6 +381,19 @@ public final class Freeze {
         try (Application application = new Application(Release.THIS_BUILD, folder, settings)) {
             application.run("stockroom write");
         }
+    }
+
+    /** Leaves a waiting run for each exception of Reknit that a step can throw. The run has caught that exception. */
+    private void faults(String... settings) throws IOException {
+        List<String> descriptions = new ArrayList<>();
+        try (Application application = start(settings)) {
+            application.run("serve-faults");
+            for (String each : SampleExceptions.TYPES) {
+                descriptions.add(application.run("fault " + each));
+                application.awaitResult("fault-activity " + each, "RECEIVING");
+            }
+        }
+        expect("faults", String.join("\n", descriptions));
     }
 
     private interface Fixture {

@@ -65,6 +65,10 @@ record Release(Path folder) {
         return frozen().stream().filter(each -> each.has("deletion")).toList();
     }
 
+    static List<Release> withFaults() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("faults")).toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
     }
