@@ -1,13 +1,20 @@
 package dev.reknit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchException;
 
 import dev.reknit.cli.command.CheckpointCommand;
 import dev.reknit.cli.exit.FailureText;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.workflow.internal.WorkflowsMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.List;
+import javax.management.JMX;
+import javax.management.MalformedObjectNameException;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,5 +63,16 @@ class RefusalsTest {
         assertThat(Texts.quoted("\ud83c\udf75\ud83c")).isEqualTo("\"\ud83c\udf75\\ud83c\"");
         assertThat(Texts.argument("it's here"))
                 .isEqualTo(OS.WINDOWS.isCurrentOs() ? "\"it's here\"" : "'it'\\''s here'");
+    }
+
+    @Test
+    void beanWithoutTheOperationOrAttribute_isReportedAsAnotherRelease() throws MalformedObjectNameException {
+        WorkflowsMXBean other = JMX.newMXBeanProxy(
+                ManagementFactory.getPlatformMBeanServer(),
+                new ObjectName(ManagementFactory.RUNTIME_MXBEAN_NAME),
+                WorkflowsMXBean.class);
+
+        assertThat(List.of(catchException(other::isPaused), catchException(() -> other.retry("order", "1"))))
+                .allSatisfy(each -> assertThat(FailureText.of(each, false)).contains("another release of Reknit"));
     }
 }

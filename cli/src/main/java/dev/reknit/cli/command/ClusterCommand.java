@@ -11,14 +11,12 @@ import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import javax.management.AttributeNotFoundException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -76,20 +74,12 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     private int probe(ClusterMXBean cluster) {
-        try {
-            String quality = words.contains("ready") ? "ready" : "healthy";
-            boolean holds = words.contains("ready") ? cluster.isReady() : cluster.isHealthy();
-            String problem = holds ? "" : cluster.getProblem();
-            String text = holds ? quality : "not " + quality + ": " + Texts.plain(problem);
-            spec.commandLine().getOut().println(json ? Json.of(Map.of(quality, holds, "problem", problem)) : text);
-            return holds ? 0 : ExitCode.FOUND;
-        } catch (UndeclaredThrowableException failure) {
-            if (failure.getCause() instanceof AttributeNotFoundException) {
-                throw new CannotException(
-                        "Process " + pid + " runs an older Reknit without health checks. Use: reknit cluster " + pid);
-            }
-            throw failure;
-        }
+        String quality = words.contains("ready") ? "ready" : "healthy";
+        boolean holds = words.contains("ready") ? cluster.isReady() : cluster.isHealthy();
+        String problem = holds ? "" : cluster.getProblem();
+        String text = holds ? quality : "not " + quality + ": " + Texts.plain(problem);
+        spec.commandLine().getOut().println(json ? Json.of(Map.of(quality, holds, "problem", problem)) : text);
+        return holds ? 0 : ExitCode.FOUND;
     }
 
     private Consumer<ClusterMXBean> action() {

@@ -7,11 +7,9 @@ import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import javax.management.ReflectionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,12 +67,6 @@ public final class CompactCommand implements Callable<Integer> {
             return bean.compact();
         } catch (IllegalStateException refused) {
             throw new CannotException(String.valueOf(refused.getMessage()));
-        } catch (UndeclaredThrowableException e) {
-            if (e.getCause() instanceof ReflectionException) {
-                throw new CannotException(
-                        "Process " + pid + " has a version of Reknit that does not compact on request.");
-            }
-            throw e;
         }
     }
 }

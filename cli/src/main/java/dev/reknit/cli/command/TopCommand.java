@@ -116,10 +116,7 @@ public final class TopCommand implements Callable<Integer> {
         return rows;
     }
 
-    /**
-     * Parses an attribute. The value is empty, and counts as 0, if the application's release of Reknit lacks the
-     * attribute.
-     */
+    /** Parses an attribute. One that could not be read is empty, and counts as 0. */
     private static long number(String value) {
         return value.isEmpty() ? 0 : Long.parseLong(value);
     }

@@ -6,10 +6,14 @@ import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.management.AttributeNotFoundException;
+import javax.management.ReflectionException;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the exception of a command into a message for the operator. */
 public final class FailureText {
@@ -46,10 +50,19 @@ public final class FailureText {
                 || failure instanceof CannotException) {
             return String.valueOf(failure.getMessage());
         }
+        if (failure instanceof UndeclaredThrowableException && lacksMember(failure.getCause())) {
+            return "The application runs another release of Reknit, which lacks this action. Use the reknit command"
+                    + " of that release.";
+        }
         if (failure instanceof NoSuchFileException gone) {
             return gone.getFile() + " disappeared while it was being read. Try again.";
         }
         return failure instanceof IOException ? "Cannot read it: " + failure.getMessage() + "." : ofUnexpected(failure);
+    }
+
+    /** Returns whether the proxy of a bean has failed because the bean has no such operation or attribute. */
+    private static boolean lacksMember(@Nullable Throwable failure) {
+        return failure instanceof ReflectionException || failure instanceof AttributeNotFoundException;
     }
 
     /** Returns the message for a failure that no command expects, such as an {@link Error}. */

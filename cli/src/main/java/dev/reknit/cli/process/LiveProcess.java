@@ -67,8 +67,7 @@ public final class LiveProcess implements AutoCloseable {
     /**
      * Returns attributes of the beans of a type, by {@linkplain BeanSubjects subject}.
      *
-     * @param attributes the attributes to read; the value is empty if the application's release of Reknit lacks the
-     *     attribute
+     * @param attributes the attributes to read; a value is empty if it cannot be read, as when its bean has just gone
      */
     public Map<String, List<String>> beans(String type, String... attributes) throws IOException {
         Map<String, List<String>> beans = new TreeMap<>();
@@ -84,7 +83,7 @@ public final class LiveProcess implements AutoCloseable {
         return beans;
     }
 
-    /** Returns the whole status as JSON; empty if the application has an earlier release of Reknit. */
+    /** Returns the whole status as JSON; empty if the application has not registered its beans. */
     public String program() throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
         for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
@@ -93,22 +92,15 @@ public final class LiveProcess implements AutoCloseable {
         return "";
     }
 
-    /**
-     * Returns the failure statistics of methods and pool members; empty if the application has an earlier release of
-     * Reknit.
-     */
+    /** Returns the failure statistics of methods and pool members. */
     public List<Lifetimes> lifetimes(@Nullable Long lastMinutes) throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
         List<Lifetimes> found = new ArrayList<>();
         for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
-            try {
-                ReknitMXBean runtime = JMX.newMXBeanProxy(connection, each, ReknitMXBean.class);
-                (lastMinutes == null ? runtime.getLifetimes() : runtime.lifetimesOfLast(lastMinutes))
-                        .forEach((subject, seen) -> found.add(new Lifetimes(
-                                subject, seen[0], seen[1], seen[2], seen[3], (int) seen[4], (int) seen[5])));
-            } catch (RuntimeException earlier) {
-                return List.of();
-            }
+            ReknitMXBean runtime = JMX.newMXBeanProxy(connection, each, ReknitMXBean.class);
+            (lastMinutes == null ? runtime.getLifetimes() : runtime.lifetimesOfLast(lastMinutes))
+                    .forEach((subject, seen) -> found.add(
+                            new Lifetimes(subject, seen[0], seen[1], seen[2], seen[3], (int) seen[4], (int) seen[5])));
         }
         found.sort(Comparator.comparing(Lifetimes::subject));
         return found;
@@ -146,7 +138,7 @@ public final class LiveProcess implements AutoCloseable {
                 try {
                     connection.setAttribute(each, new Attribute(COUNTING, on));
                     return true;
-                } catch (JMException | RuntimeException older) {
+                } catch (JMException | RuntimeException gone) {
                     return false;
                 }
             }
@@ -162,12 +154,12 @@ public final class LiveProcess implements AutoCloseable {
                 Object lines = connection.invoke(
                         each, "eventsAfter", new Object[] {number}, new String[] {long.class.getName()});
                 return List.of((String[]) lines);
-            } catch (JMException | RuntimeException older) {
+            } catch (JMException | RuntimeException gone) {
                 break;
             }
         }
-        throw new CannotException("Process " + pid
-                + " publishes no events. It needs this release of Reknit, and a guarded method that was called.");
+        throw new CannotException(
+                "Process " + pid + " publishes no events. It needs a guarded method that was called.");
     }
 
     private static Set<ObjectName> named(MBeanServerConnection connection, String pattern) throws IOException {
@@ -210,9 +202,7 @@ public final class LiveProcess implements AutoCloseable {
 
     /** Returns the workflow runs by store. */
     public Map<String, WorkflowsMXBean> workflows() throws IOException {
-        Map<String, WorkflowsMXBean> stores = proxies("Workflows", WorkflowsMXBean.class);
-        stores.replaceAll((store, bean) -> OlderRunsBean.tolerating(bean));
-        return stores;
+        return proxies("Workflows", WorkflowsMXBean.class);
     }
 
     /** Returns proxies for the beans of a type, by subject. */

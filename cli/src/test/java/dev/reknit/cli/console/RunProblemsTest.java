@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.RunStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,31 @@ class RunProblemsTest {
         @Override
         public History find(String name, String key) {
             return null;
+        }
+
+        @Override
+        public Report report(String name, String key) {
+            return null;
+        }
+
+        @Override
+        public List<Unread> unread(String name, String key) {
+            return List.of();
+        }
+
+        @Override
+        public List<RunStore.Address> recipients() {
+            return List.of();
+        }
+
+        @Override
+        public List<Pending> pending(String name, String key, boolean withPayloads) {
+            return List.of();
+        }
+
+        @Override
+        public List<Recorded> values(String name, String key) {
+            return List.of();
         }
 
         @Override

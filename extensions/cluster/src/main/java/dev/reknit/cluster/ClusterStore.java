@@ -114,7 +114,7 @@ final class ClusterStore implements ReplicatedStore {
         health = new Health(settings, node, state, monitor);
         reports = new Reports(settings, node, state, connections, health, !former.isEmpty());
         clock = new ClockExchange(settings, node, state, connections, monitor);
-        calls = new Calls(settings, node, connections, pending, reads, reports, monitor, clock);
+        calls = new Calls(settings, node, connections, pending, reads, monitor, clock);
         protocol = new ProtocolNegotiation(node, state, monitor);
         membership = new Membership(
                 settings,

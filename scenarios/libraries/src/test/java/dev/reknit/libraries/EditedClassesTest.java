@@ -194,7 +194,7 @@ class EditedClassesTest {
 
     @ParameterizedTest
     @MethodSource("ways")
-    void wrapper_isSavedAgainAfterRecovery_andAsDataWhereEarlierReleasesMayReadIt(Way way) throws Exception {
+    void wrapper_isSavedAgainAfterRecovery_andAsDataInStateThatIsNotExclusive(Way way) throws Exception {
         Project project = new Project(way, folder).module("""
             package com.acme.app;
             import dev.reknit.runtime.encoding.*;

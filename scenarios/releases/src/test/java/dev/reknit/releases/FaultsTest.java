@@ -39,6 +39,7 @@ class FaultsTest {
         try (PostgresServer server = new PostgresServer()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
+            Setup.execute(server, "update reknit_lease set expires = 1 where name like 'process %'");
             finishRuns(release, Setup.database(true));
         }
     }

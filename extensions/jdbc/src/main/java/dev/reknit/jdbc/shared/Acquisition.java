@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class Acquisition {
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final String STOP_OLDER = "Stop that process, which runs an older version of Reknit";
+    private static final String RELEASE_THERE =
+            "Release it there, or obtain it there by Checkpoints.get or singleton, so that all processes can use it";
 
     private final Database database;
     private final ObjectRows rows;
@@ -79,21 +82,13 @@ final class Acquisition {
         }
         Leases.Row holder = row.lease();
         if (row.owner().equals(SharedMigration.UNMIGRATED)) {
-            migration
-                    .fence(name, row.id())
-                    .ifPresent(
-                            older -> await(older, false, "Stop that process, which runs an older version of Reknit"));
+            migration.fence(name, row.id()).ifPresent(older -> await(older, false, STOP_OLDER));
         } else if (row.owner().equals(ObjectRows.EVERYBODY)) {
             return request.movable() ? new Acquired(row.id(), row.version(), term) : take(row, term);
         } else if (holder == null || (row.owner().equals(lease.name()) && !isOwnedHere.getAsBoolean())) {
             return take(row, term);
-        } else if (!revokeOrAsk(row, holder)) {
-            await(
-                    holder,
-                    row.movable(),
-                    row.movable()
-                            ? "It runs an older version of Reknit, and is still using the object. Try again, or stop it"
-                            : "Release it there, or obtain it there by Checkpoints.get or singleton, so that all processes can use it");
+        } else if (!revoke(row, holder)) {
+            await(holder, request.movable() && !row.movable(), row.movable() ? STOP_OLDER : RELEASE_THERE);
         }
         return null;
     }
@@ -143,28 +138,23 @@ final class Acquisition {
         });
     }
 
-    private boolean revokeOrAsk(ObjectRows.Row row, Leases.Row holder) throws IOException {
-        return database.execute((connection, again) -> {
-            if (!row.owner().equals(lease.name()) && lease.revoke(connection, row.owner(), holder)) {
-                return true;
-            }
-            if (row.movable()) {
-                rows.requestHandover(connection, row);
-            }
-            return false;
-        });
+    private boolean revoke(ObjectRows.Row row, Leases.Row holder) throws IOException {
+        return !row.owner().equals(lease.name())
+                && database.<Boolean>execute((connection, again) -> lease.revoke(connection, row.owner(), holder));
     }
 
     /**
      * Waits for the holder. Gives up only if the holder has proved to be alive, because a dead holder's lease may last
      * longer than the timeout.
+     *
+     * @param waitsForRelease whether a live holder gets the timeout to release the object
      */
-    private void await(Leases.Row holder, boolean handsOver, String remedy) {
+    private void await(Leases.Row holder, boolean waitsForRelease, String remedy) {
         holderIsAlive = holder.holder().isHere()
                 || (seen != null && seen.id() == holder.id() && (holderIsAlive || holder.expires() > seen.expires()));
         seen = holder;
         long waited = clock.nanoTime() - beganNanos;
-        long limit = handsOver || request.movable() ? TimeUnit.MILLISECONDS.toNanos(database.timeoutMillis()) : 0;
+        long limit = waitsForRelease ? TimeUnit.MILLISECONDS.toNanos(database.timeoutMillis()) : 0;
         String place = database + "#" + name.text();
         String who = (holder.holder().isHere() ? "this process, " : "")
                 + holder.holder().words();

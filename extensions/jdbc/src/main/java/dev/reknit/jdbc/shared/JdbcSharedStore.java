@@ -286,12 +286,7 @@ public final class JdbcSharedStore implements VersionedStore {
 
     @Override
     public List<String> keys(String type, @Nullable String after, int limit) {
-        return call("list the keys of " + type, () -> {
-            if (after == null) {
-                new SharedMigration(database, name).listRecent();
-            }
-            return rows.keys(name, type, after, limit);
-        });
+        return call("list the keys of " + type, () -> rows.keys(name, type, after, limit));
     }
 
     @Override

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * That fences a former owner, makes retries idempotent, and detects lost commits. The flag {@code outbox} marks an
  * object that may have messages which {@link OutboxRows} does not list.
  *
- * <p>Earlier versions of Reknit owned all objects, and passed a {@code movable} one to the {@code waiter} when they
- * were {@code asked}.
+ * <p>The flag {@code movable} marks an object that a process of the second layout has owned; see
+ * {@link SharedMigration}. The columns {@code asked} and {@code waiter} of that layout are not used.
  *
  * @param self the name of this process's {@link dev.reknit.jdbc.lease.ProcessLease}
  */
@@ -37,8 +37,6 @@ public record ObjectRows(Database database, String self) {
      * versions of Reknit cannot take these objects.
      */
     static final String EVERYBODY = "row locks";
-
-    private static final String NO_WAITER = "asked = '', waiter = ''";
 
     /**
      * An object as it was read.
@@ -87,24 +85,13 @@ public record ObjectRows(Database database, String self) {
     boolean take(Connection connection, Row row, String owner, boolean hasOutbox) throws SQLException {
         return Sql.update(
                         connection,
-                        "update reknit_object set owner = ?, version = version + 1, movable = false, " + NO_WAITER
+                        "update reknit_object set owner = ?, version = version + 1, movable = false"
                                 + (hasOutbox ? ", outbox = true" : "") + unchanged(),
                         owner,
                         row.id,
                         row.owner,
                         row.version)
                 == 1;
-    }
-
-    /** Asks a process of an earlier version to hand an object over to {@link #EVERYBODY}, before any other waiter. */
-    void requestHandover(Connection connection, Row row) throws SQLException {
-        Sql.update(
-                connection,
-                "update reknit_object set asked = owner, waiter = ?, since = 0 where id = ? and owner = ? and waiter <> ?",
-                EVERYBODY,
-                row.id,
-                row.owner,
-                EVERYBODY);
     }
 
     /** Returns the statement that begins a write. It takes the new version, the id, the owner and the old version. */
@@ -115,7 +102,7 @@ public record ObjectRows(Database database, String self) {
     int release(Connection connection, long id, long version, boolean drained) throws SQLException {
         return Sql.update(
                 connection,
-                "update reknit_object set owner = ?, version = version + 1, since = ?, " + NO_WAITER
+                "update reknit_object set owner = ?, version = version + 1, since = ?"
                         + (drained ? ", outbox = false" : "") + unchanged(),
                 EVERYBODY,
                 ThreadLocalRandom.current().nextLong(),
@@ -146,7 +133,7 @@ public record ObjectRows(Database database, String self) {
         return new Leases(database).find(connection, to.ofLease()) == null
                 && Sql.update(
                                 connection,
-                                "update reknit_object set name = ?, " + NO_WAITER + unchanged(),
+                                "update reknit_object set name = ?" + unchanged(),
                                 to.bytes(),
                                 id,
                                 self,

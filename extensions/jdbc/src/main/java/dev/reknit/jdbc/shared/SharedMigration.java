@@ -15,7 +15,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Migrates a shared store from the layouts of earlier versions, and fences the processes that use them. The first layout
@@ -23,10 +22,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <ol>
  *   <li>Opening marks the store, which keeps such processes from starting.
- *   <li>Opening lists the objects of the first layout in {@code reknit_object}, as {@link #UNMIGRATED}. Running processes
- *       still use them.
- *   <li>The first use of an object waits until its old lease is free, and takes that for good. It also waits until the
- *       owner has handed it over, and gives it to {@link ObjectRows#EVERYBODY}.
+ *   <li>Opening lists the objects of the first layout in {@code reknit_object}, as {@link #UNMIGRATED}.
+ *   <li>The first use of an object takes its old lease for good, and gives the object to {@link ObjectRows#EVERYBODY}.
+ *       The use is rejected if such a process is still running, and holds the object.
  * </ol>
  *
  * <p>Each step is a transaction that can be repeated, and no data is copied. A new object gets a fenced lease too, or a
@@ -36,7 +34,6 @@ record SharedMigration(Database database, String store) {
     /** The owner of an object that is still governed by its own lease from the first layout. */
     static final String UNMIGRATED = "unmigrated";
 
-    private static final long UPGRADE_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int BATCH = 200;
 
     /** Marks the store as shared; false if it was created for a single process. */
@@ -100,28 +97,13 @@ record SharedMigration(Database database, String store) {
                 // Update this row first, so that processes that start together take turns.
                 Sql.update(
                         connection,
-                        "update reknit_file set file = " + database.now() + SharedMarker.OF_STORE + durably(),
+                        "update reknit_file set size = 0" + SharedMarker.OF_STORE + durably(),
                         JdbcFolder.prefixed(store));
                 for (String each : batch) {
                     list(connection, ObjectName.parse(each.substring(ObjectName.PREFIX.length())));
                 }
                 return true;
             });
-        }
-    }
-
-    /**
-     * Lists the objects that processes of an earlier version have created since the last listing, as long as such
-     * processes may still be running.
-     */
-    void listRecent() throws IOException {
-        if (database.<Boolean>execute((connection, again) -> Sql.number(
-                        connection,
-                        "select count(*) from reknit_file" + SharedMarker.OF_STORE + " and file > 1 and file > "
-                                + database.now() + " - " + UPGRADE_MILLIS,
-                        JdbcFolder.prefixed(store))
-                > 0)) {
-            listAll();
         }
     }
 

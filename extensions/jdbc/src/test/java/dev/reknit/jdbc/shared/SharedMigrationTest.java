@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A shared store takes over the objects of older versions, which had a lease for each object, also while a process of
- * such a version still runs. {@code writeOld} stores a number as a record, and its negation as a snapshot.
+ * A shared store takes over the objects of older versions, which had a lease for each object, and fences the
+ * processes of such versions. {@code writeOld} stores a number as a record, and its negation as a snapshot.
  */
 @Timeout(300)
 @Tag("integration")
@@ -158,7 +158,9 @@ public class SharedMigrationTest {
             assertThat(read(shared, "ann")).containsExactly(-2, 2);
             assertThat(shared.contains(cart("bob"))).isTrue();
             assertThat(read(shared, "bob")).containsExactly(-3, 3);
-            assertThat(shared.keys("Cart", null, 9)).containsExactly("ann", "bob", "cy");
+        }
+        try (SharedStore restarted = openNew()) {
+            assertThat(restarted.keys("Cart", null, 9)).containsExactly("ann", "bob", "cy");
         }
     }
 

@@ -261,18 +261,25 @@ public class SharedObjectsTest {
 
     /** The statements of the earlier version are played by the test. */
     @Test
-    void processOfAnEarlierVersion_handsItsObjectOver_andIsFenced() {
+    void objectThatAProcessOfAnEarlierVersionHolds_isRejectedUntilThatHasStopped() {
         one.get("ann").add(1);
         sql.update("update reknit_file set name = 'shared' where size = 0");
         sql.update(
-                "insert into reknit_lease (name, token, holder, process, expires) values ('process old', 1, 'old', '', ?)",
-                Leases.FENCED - 2);
+                "insert into reknit_lease (name, token, holder, process, expires) values ('process old', 1, 'old-host', '', ?)",
+                Leases.FENCED / 2);
         sql.update("update reknit_object set owner = 'process old', movable = true");
-        CompletableFuture<Long> waiting = other.start(() -> other.get("ann").add(2));
-        Instance.await(() -> count("reknit_object where asked = 'process old'") == 1);
-        assertThat(waiting).isNotDone();
-        sql.update("update reknit_object set owner = waiter, version = version + 1, asked = '', waiter = ''");
-        assertThat(waiting.join()).isEqualTo(3);
+        CompletableFuture<Long> call = other.start(() -> other.get("ann").add(2));
+        Instance.await(() -> {
+            sql.update("update reknit_lease set expires = expires + 1 where name = 'process old'");
+            return call.isDone();
+        });
+        assertThatThrownBy(call::join)
+                .rootCause()
+                .isInstanceOf(StoreLockedException.class)
+                .hasMessageContainingAll("old-host", "Stop that process");
+
+        sql.update("update reknit_lease set expires = 1 where name = 'process old'");
+        assertThat(other.get("ann").add(2)).isEqualTo(3);
         assertThat(count("reknit_file where name = 'shared'")).isZero();
         assertThat(count("reknit_object o join reknit_lease l on l.name = o.owner where l.expires = " + Leases.FENCED))
                 .isOne();

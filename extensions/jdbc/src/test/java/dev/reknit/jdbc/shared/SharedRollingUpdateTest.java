@@ -5,20 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.jdbc.Customer;
+import dev.reknit.jdbc.LastRelease;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.samples.postgres.PostgresServer;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,11 +27,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @Timeout(1_800)
 @Tag("integration")
 class SharedRollingUpdateTest {
-    private static final String RELEASE = "5b2a88de";
-
-    /** The exit code of the build script in a checkout without the release's commit. */
-    private static final int NO_HISTORY = 3;
-
     @Test
     void fieldOfAnotherVersion_isLoggedOnce() {
         DataSource database = TestDatabase.emptyInMemory();
@@ -52,9 +44,9 @@ class SharedRollingUpdateTest {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processOfAnEarlierRelease_worksBesideANewOne() throws Exception {
+    void processOfTheLastRelease_worksBesideANewOne() throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        String classPath = releasedClassPath();
+        String classPath = LastRelease.classPath();
         try (PostgresServer server = new PostgresServer("fsync=off")) {
             String url = server.newSchemaUrl();
             Process old = ChildJvm.java()
@@ -110,30 +102,5 @@ class SharedRollingUpdateTest {
     private static String ask(Process process, String line) throws IOException {
         process.outputWriter().append(line).append('\n').flush();
         return process.inputReader().readLine();
-    }
-
-    /** Returns the jars of the release, the classes of these tests, and their libraries. */
-    private static String releasedClassPath() throws IOException, InterruptedException {
-        Process build = new ProcessBuilder("../../.ci/build-release", RELEASE)
-                .redirectError(Redirect.INHERIT)
-                .start();
-        String checkout = build.inputReader().lines().reduce("", (earlier, last) -> last);
-        assumeTrue(build.waitFor() != NO_HISTORY);
-        assertThat(build.exitValue()).isZero();
-        Stream<String> released = Stream.of(
-                        "annotations",
-                        "runtime/policies",
-                        "runtime/state",
-                        "runtime/store",
-                        "runtime/backup",
-                        "runtime/shipping",
-                        "runtime/durable",
-                        "weaver",
-                        "extensions/workflow",
-                        "extensions/jdbc")
-                .map(module -> checkout + "/" + module + "/target/*");
-        Stream<String> others = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(each -> Path.of(each).getFileName().toString().matches("test-classes|(?!reknit).*\\.jar"));
-        return Stream.concat(released, others).collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.workflow;
 
+import dev.reknit.jdbc.LastRelease;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.CollectorKillSuite;
 import dev.reknit.workflow.CollectorNode;
@@ -43,13 +44,13 @@ class PostgresCollectorKillTest extends CollectorKillSuite {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processesOfM8AndOfThisRelease_loseAndRepeatNoEvent() throws Exception {
+    void processesOfTheLastReleaseAndOfThisBuild_loseAndRepeatNoEvent() throws Exception {
         Path node = Path.of(CollectorNode.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        String released = RelayHandoverTest.releasedClassPath("1dab1023") + File.pathSeparator + node;
+        String released = LastRelease.classPath() + File.pathSeparator + node;
         sendUnderKills(1_000, 2, List.of(released, System.getProperty("java.class.path")));
     }
 }

@@ -2,10 +2,8 @@ package dev.reknit.jdbc.workflow;
 
 import static dev.reknit.jdbc.Instance.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.cli.Reknit;
-import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
@@ -17,15 +15,11 @@ import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Registration;
-import java.io.File;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,30 +27,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Child runs and continued runs survive a move of their store, and a process of an earlier release leaves them to the
- * processes of this release.
+ * Child runs and continued runs survive a move of their store.
  *
  * <p>The fixture {@code Relay} has three workflows. {@code relay} starts the child {@code leg}, and waits for it.
  * {@code leg} waits for a message with the topic {@code baton}. {@code laps} receives such a message, publishes a
- * value, and continues as a run that receives a second one. Results end in "(new)" or "(old)", according to the version
- * of the code that has executed the step.
+ * value, and continues as a run that receives a second one.
  */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(1_800)
 @Tag("integration")
 class RelayHandoverTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-    /** The exit code of the build script in a checkout without the release's commit. */
-    private static final int NO_HISTORY = 3;
 
     private static PostgresServer server;
 
@@ -172,54 +156,5 @@ class RelayHandoverTest {
             await(() -> find("relay", "k").state() == RunState.FAILED);
             assertThat(find("relay", "k").reason()).contains("The child k of leg was cancelled or abandoned");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"965233e2", "5b2a88de"})
-    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processOfAnEarlierRelease_leavesChildrenAndContinuedRunsToCurrentProcesses(String release) throws Exception {
-        String classPath = releasedClassPath(release);
-        JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
-        fill(url);
-        Process old = ChildJvm.java()
-                .classPath(classPath)
-                .main(RelayNode.class, url)
-                .redirectOutput(Redirect.INHERIT)
-                .redirectError(Redirect.INHERIT)
-                .start();
-        try (Application application = new Application(url)) {
-            String records = "select count(*) from reknit_step s join reknit_run r on r.id = s.run where r.key = 'k'";
-            long written = sql.queryForObject(records, Long.class);
-            sql.update("update reknit_run set epoch = 100 where key = 'k'");
-            sendBatons();
-            await(() -> sql.queryForObject("select count(*) from reknit_run where epoch > 102", Long.class) == 2);
-            assertThat(sql.queryForObject(records, Long.class)).isEqualTo(written);
-            assertThat(find("leg", "early").await(PATIENCE)).isEqualTo("plain (old)");
-
-            application.registration.resume();
-            checkOutcomes();
-            Workflows.send("leg", "late", "baton", "plain");
-            assertThat(find("leg", "late").await(PATIENCE)).isIn("plain (old)", "plain (new)");
-        } finally {
-            old.destroyForcibly().waitFor();
-        }
-    }
-
-    /** Returns the jars of a release, the classes of these tests, and their libraries. */
-    static String releasedClassPath(String release) throws IOException, InterruptedException {
-        Process build = new ProcessBuilder("../../.ci/build-release", release)
-                .redirectError(Redirect.INHERIT)
-                .start();
-        String checkout = build.inputReader().lines().reduce("", (earlier, last) -> last);
-        assumeTrue(build.waitFor() != NO_HISTORY);
-        assertThat(build.exitValue()).isZero();
-        Stream<String> released = Stream.concat(
-                        Stream.of("policies", "state", "store", "backup", "shipping", "durable")
-                                .map(each -> "runtime/" + each),
-                        Stream.of("annotations", "weaver", "extensions/workflow", "extensions/jdbc"))
-                .map(module -> checkout + "/" + module + "/target/*");
-        Stream<String> others = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(each -> Path.of(each).getFileName().toString().matches("test-classes|(?!reknit).*\\.jar"));
-        return Stream.concat(released, others).collect(Collectors.joining(File.pathSeparator));
     }
 }

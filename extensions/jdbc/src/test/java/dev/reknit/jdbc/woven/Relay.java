@@ -7,7 +7,7 @@ import dev.reknit.workflow.Workflows;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** The next version of {@link EarlierRelay}: a parent that starts a leg, and laps that continue. */
+/** A parent that starts a leg, and laps that continue. */
 public class Relay implements Consumer<String> {
     @Override
     public void accept(String key) {

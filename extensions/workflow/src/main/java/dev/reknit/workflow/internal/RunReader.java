@@ -20,50 +20,24 @@ public interface RunReader {
     @Nullable
     History find(String name, String key);
 
-    /** Returns the first runs that match a query. The default implementation reports no messages, steps or owners. */
-    default List<Summary> search(Query query, int limit) {
-        return RunViews.all(this)
-                .map(RunViews::withoutRecords)
-                .filter(query::matches)
-                .sorted(Comparator.comparing(Summary::run, query.order()))
-                .limit(limit)
-                .toList();
-    }
+    /** Returns the first runs that match a query. */
+    List<Summary> search(Query query, int limit);
 
-    /**
-     * Returns a run with its records and their exceptions; null if there is no such run. The default implementation
-     * reports only the classes of the exceptions.
-     */
-    default @Nullable Report report(String name, String key) {
-        History history = find(name, key);
-        return history == null
-                ? null
-                : new Report(
-                        RunViews.withoutRecords(history.run()),
-                        history.records().stream()
-                                .map(each -> new Detail(each, "", ""))
-                                .toList());
-    }
+    /** Returns a run with its records and their exceptions; null if there is no such run. */
+    @Nullable
+    Report report(String name, String key);
 
-    /** Returns the unread messages for a key, which may have no run, oldest first. By default, reports none. */
-    default List<Unread> unread(String name, String key) {
-        return List.of();
-    }
+    /** Returns the unread messages for a key, which may have no run, oldest first. */
+    List<Unread> unread(String name, String key);
 
     /** Returns the names and keys that may have unread messages, sorted. */
-    default List<RunStore.Address> recipients() {
-        throw RunViews.olderApplication();
-    }
+    List<RunStore.Address> recipients();
 
     /** Like {@link #unread}, with ids. Payloads need the key of an encrypted store. */
-    default List<Pending> pending(String name, String key, boolean withPayloads) {
-        throw RunViews.olderApplication();
-    }
+    List<Pending> pending(String name, String key, boolean withPayloads);
 
     /** Returns the arguments, results and received payloads of a run. Needs the key of an encrypted store. */
-    default List<Recorded> values(String name, String key) {
-        throw RunViews.olderApplication();
-    }
+    List<Recorded> values(String name, String key);
 
     /** Counts the runs by workflow version and state. */
     default List<RunStore.Count> counts() {

@@ -57,14 +57,10 @@ public interface RunStore extends AutoCloseable {
     }
 
     /** Returns the messages of the runs. */
-    default Inbox inbox() {
-        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-    }
+    Inbox inbox();
 
     /** Returns the operator's view of the runs. */
-    default Index index() {
-        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-    }
+    Index index();
 
     /** Checks, before a step runs, that the step's record can commit with the atomic call of this thread. */
     default void checkJoinable() {}
@@ -99,17 +95,13 @@ public interface RunStore extends AutoCloseable {
     void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last);
 
     /** Commits several writes of this store together, or none if they throw. They may run on another thread, or twice. */
-    default void together(Runnable writes) {
-        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-    }
+    void together(Runnable writes);
 
     /**
      * Keeps only the first records of an owned run, and sets its version. Also retires some of its messages, of which
      * only the ids then remain, to reject duplicates for the run's retention time. Only for use in {@link #together}.
      */
-    default void truncate(StoredRun run, int version, int records, Set<UUID> retired) {
-        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-    }
+    void truncate(StoredRun run, int version, int records, Set<UUID> retired);
 
     /**
      * Claims active, due runs that have no live owner; claims nothing while the store is paused. Raises their epoch and
@@ -177,9 +169,7 @@ public interface RunStore extends AutoCloseable {
     boolean reset(StoredRun expected, RunState state, long due, String reason, int records);
 
     /** Appends an operator's record. Only for use in {@link #together}, after a {@link #reset} of that run. */
-    default void append(StoredRun run, StoredRecord record) {
-        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-    }
+    void append(StoredRun run, StoredRecord record);
 
     /** Returns whether this store has thrown an exception, or one of its causes, because it was unavailable. */
     default boolean isOutage(Throwable failure) {
@@ -266,14 +256,11 @@ public interface RunStore extends AutoCloseable {
         }
 
         /** Returns the stored names and keys that have messages of the application, received or not. */
-        default List<Address> addresses() {
-            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-        }
+        List<Address> addresses();
 
         /** Reads a listed message with its payload; null if it is gone. */
-        default @Nullable Message read(Message listed) {
-            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-        }
+        @Nullable
+        Message read(Message listed);
 
         /**
          * Deletes a listed message, while no run of its key can be started or claimed.
@@ -281,9 +268,7 @@ public interface RunStore extends AutoCloseable {
          * @param holder the run that has the key; null for none
          * @return false, without a change, if the message is gone, or the run's id, epoch or state is not as expected
          */
-        default boolean discard(Address to, Message listed, @Nullable StoredRun holder) {
-            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-        }
+        boolean discard(Address to, Message listed, @Nullable StoredRun holder);
 
         /** Marks as due each run whose awaited message has arrived. Returns whether any run may have become due. */
         boolean wakeReceivers();
@@ -292,9 +277,7 @@ public interface RunStore extends AutoCloseable {
         int purge(int limit);
 
         /** Like {@link #send}, for a message whose name ends with {@link Message#QUEUED}. */
-        default Delivery enqueue(Message message) {
-            throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
-        }
+        Delivery enqueue(Message message);
 
         /** Returns the first queued message of a topic that was sent no later than a time; null if there is none. */
         default @Nullable Message firstQueued(Address to, String topic, long sentBy) {

@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,20 +12,14 @@ public interface WorkflowsMXBean extends RunReader {
     /** Resumes a run that waits for an attempt, is blocked, or has failed without compensating a step. */
     void retry(String name, String key);
 
-    /** Retries a run even if it may have been compensated. Earlier releases ask for no such confirmation. */
-    default void forceRetry(String name, String key) {
-        retry(name, key);
-    }
+    /** Retries a run even if it may have been compensated. */
+    void forceRetry(String name, String key);
 
     /** Returns the runs that match a query, and that only {@link #forceRetry} resumes. */
-    default List<Run> needingForce(Query query) {
-        return List.of();
-    }
+    List<Run> needingForce(Query query);
 
     /** Returns why a retry of a run would not resume the child that has stopped it; otherwise an empty string. */
-    default String whyChildIsNotRetried(String name, String key, boolean force) {
-        return "";
-    }
+    String whyChildIsNotRetried(String name, String key, boolean force);
 
     /** Ends a run after compensating its steps. */
     void cancel(String name, String key);
@@ -38,27 +31,19 @@ public interface WorkflowsMXBean extends RunReader {
     void delete(String name, String key);
 
     /** Sends an encoded value to an unfinished run. Returns false if the run already has a message with that id. */
-    default boolean send(String name, String key, String message, byte[] value, String id) {
-        throw RunViews.olderApplication();
-    }
+    boolean send(String name, String key, String message, byte[] value, String id);
 
     /** Deletes the unread message with an id of {@link #pending}. The key need not have a run. */
-    default void discard(String name, String key, String id) {
-        throw RunViews.olderApplication();
-    }
+    void discard(String name, String key, String id);
 
     /** Records an encoded result for the step at which a run is stuck. Null stands for a step without a result. */
-    default void complete(String name, String key, String step, byte @Nullable [] result, boolean force) {
-        throw RunViews.olderApplication();
-    }
+    void complete(String name, String key, String step, byte @Nullable [] result, boolean force);
 
     /** Stops or allows the resumption of runs. */
     void setPaused(boolean paused);
 
     /** Applies an action to each run that matches a query, and skips those whose state does not allow it. */
-    default Changes applyToAll(Action action, Query query) {
-        throw new IllegalStateException("The application's version of Reknit changes one run at a time. Pass a KEY.");
-    }
+    Changes applyToAll(Action action, Query query);
 
     /** The actions on a run. */
     enum Action {

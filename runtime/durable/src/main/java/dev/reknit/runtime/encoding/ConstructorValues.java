@@ -64,13 +64,11 @@ public final class ConstructorValues {
     @Internal
     public static final Serializer SERIALIZER = new Named(Shape.parse(NAME_LAYOUT));
 
-    /** Adds the index of the whole comparator. Earlier releases ignore that field, so they can share the store. */
+    /** Adds the index of the whole comparator. A reader then ignores the other index. */
     static final Serializer WHOLE = new Named(Shape.parse(NAME_LAYOUT + "\n=whole I"));
 
     /**
-     * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone. The
-     * added values are strings, since earlier releases scan them as elements of the collection if its field was
-     * removed.
+     * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone.
      */
     static final Serializer WITH_FALLBACK = new Named(Shape.parse(NAME_LAYOUT
             + "\n=secondOwner Ljava/lang/String;\n=secondField Ljava/lang/String;\n=secondIndex Ljava/lang/String;"));
@@ -234,8 +232,7 @@ public final class ConstructorValues {
 
     /** Writes both the name of a constant and the whole name of a field, in the layout {@link #WITH_FALLBACK}. */
     private static void writeWithFallback(Name constant, Name field, StateWriter to) {
-        // Earlier releases read only the first name. If one may be reading the store, which is then not exclusive, the
-        // constant comes first, since they do not all know whole names.
+        // A reader accepts both orders. That of replicas must stay, since members compare the hashes of these bytes.
         boolean isFieldFirst = to.owners().isExclusive();
         Name second = isFieldFirst ? constant : field;
         // The name counts as one reference of its holder, so that errors name the right field.
@@ -250,8 +247,8 @@ public final class ConstructorValues {
     }
 
     /**
-     * Writes a whole name. Earlier releases ignore the whole index, so it is preceded by the ordinary name that the
-     * same field has given to the comparator, if there is one.
+     * Writes a whole name. It is preceded by the ordinary name that the same field has given to the comparator, if there
+     * is one. No reader uses that index, but the members of a cluster compare the hashes of these bytes.
      */
     private static void writeWholeName(Object order, Name name, StateWriter to) {
         boolean isConstant = ComparatorConstants.isConstant(name);

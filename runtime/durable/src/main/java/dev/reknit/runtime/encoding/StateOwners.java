@@ -23,7 +23,7 @@ public interface StateOwners {
      */
     Object find(Class<?> type, @Nullable String key);
 
-    /** Returns whether no other process reads the state meanwhile, as an earlier release does in a rolling update. */
+    /** Returns whether no other process reads or replicates the state. */
     @Internal
     default boolean isExclusive() {
         return false;

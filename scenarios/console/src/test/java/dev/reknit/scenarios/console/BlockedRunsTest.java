@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.acme.Stuck;
 import dev.reknit.cli.Reknit;
-import dev.reknit.launcher.ChildJvm;
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.samples.postgres.PostgresServer;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,13 +21,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,57 +199,6 @@ class BlockedRunsTest {
         if (!acknowledged) {
             until(command, ifRepeated);
         }
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processOfM9_continuesRepairedRuns() throws Exception {
-        configure("encrypted");
-        start(Stuck.class.getName());
-        for (String each : List.of("error", "undo")) {
-            application.ask("break " + each);
-            application.ask("advice " + each);
-        }
-        application.close();
-        Path log = folder.resolve("m9.log");
-        application = new Jvm(
-                ChildJvm.java()
-                        .classPath(classPathOfM9())
-                        .main(Stuck.class)
-                        .directory(folder.toFile())
-                        .redirectError(log.toFile())
-                        .start(),
-                log);
-        application.readLine();
-        String pid = Long.toString(application.process().pid());
-        assertThat(at("show order error", pid).text).contains("StackOverflowError");
-        assertThat(at("messages", pid).text).contains("lacks this action");
-        runs(0, "complete order error charge --string R-1");
-        runs(0, "complete order undo refund");
-        assertThat(application.ask("await error")).isEqualTo("R-1");
-        assertThat(application.ask("await undo")).isEqualTo("declined");
-        String run = "order message-and-charge ";
-        application.ask("break message-and-charge");
-        application.ask("advice message-and-charge");
-        until("discard " + run + runs(0, "messages --json").replaceAll("(?s).*?\"id\":\"(.*?)\".*", "$1"), "Recorded");
-        runs(0, "send " + run + "amount --long 5");
-        until("complete " + run + "charge --int 2", "Recorded");
-        until("complete " + run + "charge --string R-2", "Recorded");
-        assertThat(application.ask("await message-and-charge")).isEqualTo("declined 12");
-        assertThat(logged("> refund ")).containsExactly("R-2");
-        assertThat(logged("> charge ")).hasSize(3);
-    }
-
-    private static String classPathOfM9() throws Exception {
-        Process build = new ProcessBuilder("../../.ci/build-release", "13bb2372")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String checkout = build.inputReader().lines().reduce("", (earlier, last) -> last);
-        assumeTrue(build.waitFor() == 0);
-        return Stream.of("policies", "state", "store", "durable", "../extensions/workflow", "../extensions/jdbc")
-                        .map(each -> checkout + "/runtime/" + each + "/target/*" + File.pathSeparator)
-                        .collect(Collectors.joining())
-                + System.getProperty("java.class.path");
     }
 
     @ParameterizedTest

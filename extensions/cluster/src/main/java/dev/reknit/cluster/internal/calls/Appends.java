@@ -36,8 +36,6 @@ public final class Appends {
     }
 
     public void answer(PeerService service) {
-        service.onLater(
-                Request.APPEND, from -> node.append(stamped(Wire.readRest(from)).encoded()));
         service.onLater(Request.SUBMIT, from -> submit(stamped(Wire.readRest(from))));
         service.on(Request.COMMITTED, from -> Wire.bytes(node.commitIndex()::write));
     }

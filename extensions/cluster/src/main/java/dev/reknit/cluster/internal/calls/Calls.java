@@ -3,7 +3,6 @@ package dev.reknit.cluster.internal.calls;
 import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.cluster.internal.config.ClusterSettings;
-import dev.reknit.cluster.internal.members.Reports;
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Answer;
 import dev.reknit.cluster.internal.protocol.Command;
@@ -50,7 +49,6 @@ public final class Calls {
     private final Connections connections;
     private final PendingCalls pending;
     private final Reads reads;
-    private final Reports reports;
     private final Monitor monitor;
     private final ClockExchange clock;
     private final Batches batches = new Batches(this::ask, System::nanoTime);
@@ -73,7 +71,6 @@ public final class Calls {
             Connections connections,
             PendingCalls pending,
             Reads reads,
-            Reports reports,
             Monitor monitor,
             ClockExchange clock) {
         this.settings = settings;
@@ -81,7 +78,6 @@ public final class Calls {
         this.connections = connections;
         this.pending = pending;
         this.reads = reads;
-        this.reports = reports;
         this.monitor = monitor;
         this.clock = clock;
     }
@@ -264,7 +260,6 @@ public final class Calls {
     private CompletableFuture<Answer> offer(Peer leader, Command command, byte[] entry) {
         return (command instanceof Command.Call || command instanceof Command.Decide)
                         && entry.length <= Batches.MAX_CALL_BYTES
-                        && reports.allKnowBatches()
                 ? batches.append(leader, command)
                 : ask(leader, entry).thenApply(Answer::read);
     }
@@ -275,10 +270,7 @@ public final class Calls {
                 .thenApply(reply -> Wire.read(reply, from -> {
                     reads.learn(Committed.read(from));
                     return Wire.readRest(from);
-                }))
-                .exceptionallyCompose(failure -> RequestException.of(failure).isUnknownRequest()
-                        ? connections.ask(leader, Request.APPEND, to -> to.write(entry), settings.answerTimeout())
-                        : CompletableFuture.failedFuture(failure));
+                }));
     }
 
     private @Nullable Answer await(

@@ -9,7 +9,6 @@ import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.cluster.internal.rpc.Connections;
 import dev.reknit.cluster.internal.rpc.PeerService;
 import dev.reknit.cluster.internal.rpc.Request;
-import dev.reknit.cluster.internal.rpc.RequestException;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.Environment;
 import java.nio.ByteBuffer;
@@ -97,8 +96,6 @@ public final class ClockExchange {
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         clock.read(peer.name(), ByteBuffer.wrap(answer).getLong(), monotonicMillis() - sent);
-                    }
-                    if (failure == null || RequestException.of(failure).isUnknownRequest()) {
                         answered.add(peer.name());
                     }
                 });

@@ -7,7 +7,6 @@ import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.cluster.internal.rpc.Connections;
 import dev.reknit.cluster.internal.rpc.Request;
-import dev.reknit.cluster.internal.rpc.RequestException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -62,8 +61,6 @@ final class CommitIndex {
                             if (failure == null) {
                                 learn(Wire.read(reply, Committed::read));
                                 node.commit(known);
-                            } else if (RequestException.of(failure).isUnknownRequest()) {
-                                node.requestHeartbeat();
                             }
                         },
                         WORKERS);

@@ -33,9 +33,6 @@ public final class Reports {
     private final Health health;
     private final boolean hasFormerStore;
 
-    /** Whether all members supported batches at the last poll. */
-    private volatile boolean updated;
-
     public Reports(
             ClusterSettings settings,
             Node node,
@@ -97,9 +94,7 @@ public final class Reports {
         }
         node.peers().forEach(each -> byName.put(each.name(), each.anyFolder()));
         byName.put(settings.self(), node.self());
-        List<Report> all = withoutFormerMembers(of(byName.values()));
-        updated = node.member() != null && all.stream().allMatch(Report::knowsBatches);
-        return all;
+        return withoutFormerMembers(of(byName.values()));
     }
 
     /** Replaces the reports of members of an earlier cluster generation, so that these members count as unreachable. */
@@ -124,11 +119,6 @@ public final class Reports {
                 .toList();
     }
 
-    /** Returns whether all members can read a batch. This is certain once the log contains a batch. */
-    public boolean allKnowBatches() {
-        return updated || state.batched() > 0;
-    }
-
     List<Report> of(Collection<Peer> peers) {
         List<CompletableFuture<Report>> asked = peers.stream().map(this::ask).toList();
         return asked.stream().map(Futures::join).toList();
@@ -146,21 +136,14 @@ public final class Reports {
         List<Peer> owners =
                 all.stream().filter(Report::hasFormerStore).map(Report::peer).toList();
         return owners.size() > 1
-                        && owners.stream().flatMap(this::formerStore).distinct().count() > 1
+                        && owners.stream().map(this::formerStore).distinct().count() > 1
                 ? owners.stream().map(Peer::name).toList()
                 : List.of();
     }
 
-    private Stream<Long> formerStore(Peer owner) {
-        try {
-            byte[] answer = Futures.join(connections.ask(owner, Request.FORMER, to -> {}, settings.answerTimeout()));
-            return Stream.of(ByteBuffer.wrap(answer).getLong());
-        } catch (RequestException no) {
-            if (no.isUnknownRequest()) {
-                return Stream.empty();
-            }
-            throw no;
-        }
+    private long formerStore(Peer owner) {
+        byte[] answer = Futures.join(connections.ask(owner, Request.FORMER, to -> {}, settings.answerTimeout()));
+        return ByteBuffer.wrap(answer).getLong();
     }
 
     /** Returns whether a majority of the given members is running and can vote. */

@@ -74,10 +74,8 @@ public final class Comparison {
     private final Map<ObjectState, Set<Peer>> diverged = new HashMap<>();
 
     private volatile Hashes own = new Hashes(0, Map.of());
-    /**
-     * The place of each object's last call in the sample. Empty while the cluster has members of an older release,
-     * which rank states without this information.
-     */
+
+    /** The place of each object's last call in the sample. Empty before {@link Protocol#OUTCOMES}. */
     private final Map<Member, Long> lastCalls = new HashMap<>();
 
     private boolean ranked;
@@ -88,7 +86,7 @@ public final class Comparison {
     private record Vote(StateHash hash, boolean executed, long answered) {}
 
     private record Hashes(long index, Map<Member, Vote> objects) {
-        /** Writes the hashes. The ranks are written last, so that older releases can ignore them. */
+        /** Writes the hashes, and then their ranks. */
         void write(DataOutput to) throws IOException {
             to.writeInt(objects.size());
             for (Map.Entry<Member, Vote> each : objects.entrySet()) {
@@ -120,9 +118,7 @@ public final class Comparison {
                 objects.put(object, new Vote(hash, false, 0));
             }
             for (Map.Entry<Member, Vote> each : objects.entrySet()) {
-                if (from.available() > 0) {
-                    each.setValue(new Vote(each.getValue().hash, from.readBoolean(), from.readLong()));
-                }
+                each.setValue(new Vote(each.getValue().hash, from.readBoolean(), from.readLong()));
             }
             return new Hashes(index, objects);
         }

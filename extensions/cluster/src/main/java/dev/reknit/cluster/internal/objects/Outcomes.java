@@ -293,8 +293,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
                                     to.writeBoolean(isLate);
                                 },
                                 settings.answerTimeout())
-                        .handle((yes, no) -> no == null
-                                || (!isLate && RequestException.of(no).isUnknownRequest())))
+                        .handle((yes, no) -> no == null))
                 .toList();
         if (answers.stream().noneMatch(Futures::join)) {
             state.with(object, each -> {

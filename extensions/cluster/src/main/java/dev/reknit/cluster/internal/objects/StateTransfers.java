@@ -73,14 +73,6 @@ public final class StateTransfers {
                 }
             });
         });
-        service.on(Request.OBJECT, from -> {
-            reads.awaitNewest(OPERATION);
-            Saved saved = state.transferable(Wire.readObject(from));
-            if (saved == null || !saved.later().isEmpty()) {
-                throw RequestException.retryable("it has not executed all calls of the object");
-            }
-            return Wire.bytes(to -> Wire.write(saved, to));
-        });
     }
 
     /** Returns the other members, voters first. A listener may be the only one that has executed a call. */
@@ -130,52 +122,35 @@ public final class StateTransfers {
      */
     private List<@Nullable Saved> fetch(List<ObjectState> objects, Peer source) {
         List<@Nullable Saved> states = new ArrayList<>();
-        try {
-            byte[] answer = ask(source, Request.STATES, to -> {
-                for (ObjectState each : objects) {
-                    Saved own = state.view(each).saved();
-                    boolean replaces = own.later().isEmpty() || each.repaired() != null;
-                    long gap = each.gap();
-                    Wire.write(each.object(), to);
-                    long first = replaces ? own.index() : own.later().get(0).index();
-                    to.writeLong(gap == Decisions.NONE ? first : gap);
-                }
-            });
-            return Wire.read(answer, from -> {
-                while (from.available() > 0) {
-                    states.add(from.readBoolean() ? Wire.readSaved(from, true) : null);
-                }
-                return states;
-            });
-        } catch (RequestException no) {
-            if (!no.isUnknownRequest()) {
-                throw no;
+        byte[] answer = askForStates(source, to -> {
+            for (ObjectState each : objects) {
+                Saved own = state.view(each).saved();
+                boolean replaces = own.later().isEmpty() || each.repaired() != null;
+                long gap = each.gap();
+                Wire.write(each.object(), to);
+                long first = replaces ? own.index() : own.later().get(0).index();
+                to.writeLong(gap == Decisions.NONE ? first : gap);
             }
-            objects.forEach(each -> states.add(fetchFromOlderRelease(each.object(), source)));
+        });
+        return Wire.read(answer, from -> {
+            while (from.available() > 0) {
+                states.add(from.readBoolean() ? Wire.readSaved(from, true) : null);
+            }
             return states;
-        }
-    }
-
-    private @Nullable Saved fetchFromOlderRelease(Member object, Peer source) {
-        try {
-            byte[] answer = ask(source, Request.OBJECT, to -> Wire.write(object, to));
-            return Wire.read(answer, from -> Wire.readSaved(from, true));
-        } catch (RequestException hasNone) {
-            return null;
-        }
+        });
     }
 
     /**
      * Sends a request, and waits for the answer. A large state takes long to transfer, so a stalled member is detected
      * by its missing reports.
      */
-    private byte[] ask(Peer source, Request request, Wire.Writer content) {
+    private byte[] askForStates(Peer source, Wire.Writer content) {
         if (node.listeners().contains(source)) { // Ping a listener first, because only voters are polled continuously.
             var unused = Futures.join(connections.ask(source, Request.CLOCK, to -> {}, PING));
         }
         CompletableFuture<byte[]> answer = null;
         while (monitor.reaches(source) && !Thread.currentThread().isInterrupted()) {
-            answer = answer == null ? connections.ask(source, request, content, LIMIT) : answer;
+            answer = answer == null ? connections.ask(source, Request.STATES, content, LIMIT) : answer;
             Futures.await(answer, TimeUnit.MILLISECONDS.toNanos(200));
             if (answer.isDone()) {
                 return Futures.join(answer);

@@ -63,10 +63,7 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Two or more calls or decisions, which are applied as if each had its own entry. The first release cannot read it;
-     * see {@code Reports.allKnowBatches}.
-     */
+    /** Two or more calls or decisions, which are applied as if each had its own entry. */
     record Batch(List<Command> commands) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {

@@ -9,6 +9,10 @@ public final class Messages {
     public static final String FORMER_MEMBER = "its data belongs to a cluster that was replaced by a recovery. Stop it,"
             + " move its folder away, and start it again to join the new cluster";
 
+    /** The problem of a member that lacks a request, or a part of its report. */
+    public static final String TOO_OLD =
+            "it runs a release of Reknit that cannot share a cluster with this one; stop that member, and update it";
+
     private Messages() {}
 
     /** Returns the name of an object, with its key. */

@@ -3,6 +3,7 @@ package dev.reknit.cluster.internal.protocol;
 import dev.reknit.runtime.store.MemberStatus.Role;
 import java.io.DataInputStream;
 import java.io.DataOutput;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +17,7 @@ import java.util.List;
  * @param configured the member's configured list of members
  * @param problem the member's current problem; empty if there is none
  * @param peers the voting members, as far as the member knows; empty if the member is new
- * @param batched the value of {@code ReplicatedState.batched}; negative if the member's release does not support
- *     batches
+ * @param batched the value of {@code ReplicatedState.batched}
  * @param protocol the newest {@link Protocol} version that the member supports
  * @param generation distinguishes a recovered cluster from its predecessors: the time at which the cluster was founded
  *     from existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
@@ -55,31 +55,35 @@ public record Report(
                 "",
                 why,
                 List.of(),
-                -1,
+                0,
                 Protocol.INITIAL,
                 NO_GENERATION,
                 false,
                 List.of());
     }
 
+    /** @throws UnsupportedOperationException if the report ends early, as those of the first releases do */
     public static Report read(DataInputStream from) throws IOException {
         List<Peer> peers = readPeers(from);
-        long unannounced = peers.isEmpty() ? NO_GENERATION : 0;
-        return new Report(
-                Peer.read(from),
-                Role.valueOf(from.readUTF()),
-                from.readLong(),
-                from.readLong(),
-                from.readLong(),
-                from.readBoolean(),
-                from.readUTF(),
-                from.readUTF(),
-                peers,
-                from.available() > 0 ? from.readLong() : -1,
-                from.available() > 0 ? from.readInt() : Protocol.INITIAL,
-                from.available() > 0 ? from.readLong() : unannounced,
-                from.available() > 0 && from.readBoolean(),
-                from.available() > 0 ? readPeers(from) : List.of());
+        try {
+            return new Report(
+                    Peer.read(from),
+                    Role.valueOf(from.readUTF()),
+                    from.readLong(),
+                    from.readLong(),
+                    from.readLong(),
+                    from.readBoolean(),
+                    from.readUTF(),
+                    from.readUTF(),
+                    peers,
+                    from.readLong(),
+                    from.readInt(),
+                    from.readLong(),
+                    from.readBoolean(),
+                    readPeers(from));
+        } catch (EOFException shorter) {
+            throw new UnsupportedOperationException(Messages.TOO_OLD);
+        }
     }
 
     private static List<Peer> readPeers(DataInputStream from) throws IOException {
@@ -116,11 +120,7 @@ public record Report(
 
     /** As {@code ReplicatedState.place}. */
     public long place() {
-        return applied + Math.max(0, batched);
-    }
-
-    public boolean knowsBatches() {
-        return batched >= 0;
+        return applied + batched;
     }
 
     public boolean answers() {

@@ -1,5 +1,6 @@
 /**
- * The formats of log entries, snapshots and messages between members. Stored logs and older members depend on every byte.
+ * The formats of log entries, snapshots and messages between members. Stored logs and the members of the last release
+ * depend on every byte.
  * Start reading at {@link dev.reknit.cluster.internal.protocol.Command}.
  */
 @NullMarked

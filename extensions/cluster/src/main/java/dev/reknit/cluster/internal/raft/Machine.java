@@ -204,12 +204,6 @@ public final class Machine extends BaseStateMachine {
         advance();
     }
 
-    /** Returns an empty reply. Queries are used only by {@link Node#requestHeartbeat}. */
-    @Override
-    public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(Message.EMPTY);
-    }
-
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (leader.equals(member.getPeerId())) {

@@ -453,7 +453,7 @@ public final class Node implements AutoCloseable {
      */
     public CompletableFuture<byte[]> append(byte[] command) {
         checkLeads();
-        return submit(RaftClientRequest.writeRequestType(), Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+        return submit(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
                 .thenApply(reply -> check(reply).getMessage().getContent().toByteArray());
     }
 
@@ -480,12 +480,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Makes a leader with an older release send a heartbeat, which carries the commit index. */
-    public void requestHeartbeat() {
-        var unused = submit(RaftClientRequest.readRequestType(), Message.EMPTY);
-    }
-
-    private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type, Message message) {
+    private CompletableFuture<RaftClientReply> submit(Message message) {
         try {
             return server().submitClientRequestAsync(RaftClientRequest.newBuilder()
                     .setClientId(client)
@@ -493,7 +488,7 @@ public final class Node implements AutoCloseable {
                     .setGroupId(group)
                     .setCallId(number())
                     .setMessage(message)
-                    .setType(type)
+                    .setType(RaftClientRequest.writeRequestType())
                     .build());
         } catch (IOException | RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);

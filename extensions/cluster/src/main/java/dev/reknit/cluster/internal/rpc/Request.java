@@ -21,11 +21,6 @@ public enum Request {
      * and an {@code Answer}.
      */
     SUBMIT,
-    /**
-     * Asks the leader to append a {@code Command}, and returns an {@code Answer}. Used with older releases, which do not
-     * support {@link #SUBMIT}.
-     */
-    APPEND,
     /** Returns the member's {@code Committed}. */
     COMMITTED,
     /** Asks the leader to admit a voting member. */
@@ -38,8 +33,6 @@ public enum Request {
     LEAD,
     /** Returns the hashes of the member's objects at an entry. */
     HASHES,
-    /** Returns the state of one object. Used with older releases, which do not support {@link #STATES}. */
-    OBJECT,
     /** Returns the states of several objects. */
     STATES,
     /** Returns the member's time of day. */

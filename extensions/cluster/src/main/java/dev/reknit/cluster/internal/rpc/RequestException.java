@@ -1,6 +1,7 @@
 package dev.reknit.cluster.internal.rpc;
 
 import dev.reknit.FaultToleranceException;
+import dev.reknit.cluster.internal.protocol.Messages;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -39,6 +40,9 @@ public final class RequestException extends RuntimeException {
             return retryable(String.valueOf(root.getMessage()).replaceFirst("^finishConnect[^:]*: ", ""));
         }
         Status status = Status.fromThrowable(failure);
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return retryable(Messages.TOO_OLD);
+        }
         String why = status.getCause() == null ? String.valueOf(status.getDescription()) : root.toString();
         return new RequestException(
                 status.getCode(),
@@ -65,11 +69,6 @@ public final class RequestException extends RuntimeException {
     /** Returns whether an established connection was closed. */
     public boolean isDisconnected() {
         return code == Status.Code.UNAVAILABLE;
-    }
-
-    /** Returns whether the member runs a release without this request. */
-    public boolean isUnknownRequest() {
-        return code == Status.Code.UNIMPLEMENTED;
     }
 
     public String why() {

@@ -2,9 +2,11 @@ package dev.reknit.cluster.internal.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.cluster.internal.protocol.Answer;
 import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Messages;
 import dev.reknit.cluster.internal.protocol.Peer;
 import dev.reknit.cluster.internal.protocol.Protocol;
 import dev.reknit.cluster.internal.protocol.Report;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -132,20 +135,19 @@ class BatchesTest {
     }
 
     @Test
-    void memberOfAnOlderVersion_isRecognizedByItsShorterReport() {
+    void shorterReportOrUnknownRequest_isRejectedWithTheAdviceToUpdateThatMember() {
         Report today = new Report(
                 LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5, Protocol.NEWEST, 0, false, List.of());
         byte[] bytes = Wire.bytes(today::write);
-        int afterProtocol = bytes.length - Long.BYTES - 1 - Integer.BYTES;
-        assertThat(Wire.read(Arrays.copyOf(bytes, afterProtocol), Report::read)).isEqualTo(today);
-        Report older = Wire.read(Arrays.copyOf(bytes, afterProtocol - Integer.BYTES - Long.BYTES), Report::read);
-        Report withBatches = Wire.read(Arrays.copyOf(bytes, afterProtocol - Integer.BYTES), Report::read);
-        assertThat(withBatches.knowsBatches()).isTrue();
-        assertThat(List.of(older, withBatches, Report.unreachable(NEXT, "")))
-                .extracting(Report::protocol)
-                .containsOnly(Protocol.INITIAL);
-        assertThat(Wire.read(bytes, Report::read)).isEqualTo(today).matches(Report::knowsBatches);
-        assertThat(List.of(older, Report.unreachable(NEXT, ""))).noneMatch(Report::knowsBatches);
-        assertThat(List.of(today, older)).extracting(Report::place).containsExactly(15L, 10L);
+        assertThat(Wire.read(bytes, Report::read)).isEqualTo(today);
+        assertThat(today.place()).isEqualTo(15);
+
+        byte[] withoutListeners = Arrays.copyOf(bytes, bytes.length - Integer.BYTES);
+        Throwable shorter = catchThrowable(() -> Wire.read(withoutListeners, Report::read));
+        assertThat(RequestException.of(shorter).why()).contains(Messages.TOO_OLD);
+
+        RequestException unknown = RequestException.of(Status.UNIMPLEMENTED.asException());
+        assertThat(unknown.why()).isEqualTo(Messages.TOO_OLD);
+        assertThat(unknown.mayHaveSucceeded()).isFalse();
     }
 }

@@ -146,7 +146,7 @@ public final class RunViews {
         return waitsWithoutOwner ? Activity.QUEUED : Activity.EXECUTING;
     }
 
-    public static Summary withoutRecords(Run run) {
+    private static Summary withoutRecords(Run run) {
         return new Summary(run, Activity.NONE, run.created(), "", 0, 0, "", "", "");
     }
 
@@ -177,12 +177,6 @@ public final class RunViews {
     /** A run that waits for a message on its thread needs no claim, so it is never overdue. */
     private static long dueOf(Run run) {
         return new RunReason(run.reason()).keepsThread() ? Long.MAX_VALUE : run.due();
-    }
-
-    /** Returns the rejection of an operation that the bean of an earlier release lacks. */
-    public static IllegalStateException olderApplication() {
-        return new IllegalStateException("The application's version of Reknit lacks this action."
-                + " Upgrade it, or pass the location of its store.");
     }
 
     /** Returns the rejection of an action that the state of a run does not allow. */

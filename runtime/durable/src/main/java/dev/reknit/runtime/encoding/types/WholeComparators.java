@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * {@code open}, and follows later edits of that field. The other must not follow them, so {@link #constantInstead}
  * gives it the name {@code BY_DATE}.
  *
- * <p>In a store that is not <i>exclusive</i>, an earlier release may read the state during a rolling update. A
- * comparator whose whole name that release could not read is then saved without one.
+ * <p>If the state is not <i>exclusive</i>, a wrapper around a named comparator is saved as data. Those bytes must not
+ * change: the members of a cluster compare their hashes, also with a member of the last release and with a stored log.
  */
 public final class WholeComparators {
     /** The first {@link Name#index} of such names. Each comparator has an even one, and its reverse the next. */
@@ -288,7 +288,7 @@ public final class WholeComparators {
      */
     public static @Nullable Name chooseName(Object order, StateWriter to) {
         Token token = TOKENS.get(order);
-        // A writer without an allowlist belongs to no durable object. It ignores earlier releases, and its choice does
+        // A writer without an allowlist belongs to no durable object. It may name any comparator, and its choice does
         // not last.
         if (token == null || (to.types() != null && mustBeData(order, to.owners()))) {
             return null;
@@ -312,13 +312,12 @@ public final class WholeComparators {
         return origin == null ? null : origin.name();
     }
 
-    /** Returns whether an earlier release may read the store, and could not read the whole name of a comparator. */
+    /** Returns whether a comparator is a wrapper around a named one, in state that is not exclusive. */
     private static boolean mustBeData(Object order, StateOwners owners) {
-        return !owners.isExclusive() && isDataInEarlierReleases(order);
+        return !owners.isExclusive() && wrapsNamedComparator(order);
     }
 
-    /** Returns whether earlier releases save a comparator as data around a named one. They cannot read its own name. */
-    private static boolean isDataInEarlierReleases(Object order) {
+    private static boolean wrapsNamedComparator(Object order) {
         Object core = ComparatorConstants.isReversing(order) ? ((Comparator<?>) order).reversed() : order;
         return !ConstructorValues.isNamed(core) && ConstructorValues.needsName(core);
     }
@@ -433,7 +432,7 @@ public final class WholeComparators {
         if (isOfField || !ConstructorValues.needsName(order)) {
             return false;
         }
-        return isDataInEarlierReleases(order)
+        return wrapsNamedComparator(order)
                 ? wrapsWhole(order)
                 : !ComparatorConstants.isReversedByConstant(Collections.reverseOrder(order));
     }
