@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -59,17 +58,6 @@ class MilestonesTest {
                 .containsExactlyElementsOf(milestones.stream()
                         .map(each -> "| " + each.version() + " | " + each.commit() + " | " + each.storeFormat() + " |")
                         .toList());
-    }
-
-    /** Reads the source, because {@code .ci/release} runs this test with the jars of the release that it has added. */
-    @Test
-    void releaseName_hasTheNumberOfTheNextRelease() throws IOException {
-        String source = read("runtime/policies/src/main/java/dev/reknit/runtime/internal/ReleaseName.java");
-
-        assertThat(Pattern.compile("int NUMBER = (\\d+);").matcher(source).results())
-                .map(each -> Integer.parseInt(each.group(1)))
-                .as("ReleaseName.NUMBER")
-                .containsExactly(milestones.size() + 1);
     }
 
     @Test

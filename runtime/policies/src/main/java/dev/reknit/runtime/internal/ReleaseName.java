@@ -8,12 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The version and the commit in the manifest of one of Reknit's jars. */
 public final class ReleaseName {
-    /**
-     * The number of this milestone, by which the weaver recognizes an older runtime. A build between two releases has
-     * the number of the next one; {@code .ci/release} increases it.
-     */
-    public static final int NUMBER = 12;
-
     /** The length of the commits in the table of releases. */
     private static final int COMMIT_LENGTH = 8;
 
