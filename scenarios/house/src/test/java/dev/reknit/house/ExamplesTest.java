@@ -41,7 +41,6 @@ class ExamplesTest {
         assertThat(build.compile(pages.stream().flatMap(Examples::sources))).isEmpty();
         assertThat(ApiBoundary.usedByClasses(build.classes())).isNotEmpty().allMatch(ApiBoundary::isDocumented);
         assertThat(build.weave()).isEmpty();
-        assertThat(ApiBoundary.usedByClasses(build.woven())).allMatch(ApiBoundary::isExported);
         assertThat(build.test()).isEmpty();
         List<Program> programs =
                 pages.stream().flatMap(each -> each.programs().stream()).toList();

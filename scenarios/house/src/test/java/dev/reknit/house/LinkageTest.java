@@ -2,6 +2,7 @@ package dev.reknit.house;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.house.House.Source;
 import dev.reknit.runtime.WeavingFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
