@@ -147,7 +147,8 @@ public final class ProcessLease implements AutoCloseable {
         });
     }
 
-    private void renewAndReport() {
+    /** Renews the lease now, and reports a failure as an {@link #outage}. */
+    public void renewAndReport() {
         renewing.lock();
         boolean wasAvailable = outage == null;
         try {

@@ -398,8 +398,14 @@ public final class PostgresRunStore implements RunStore {
                 + (marked.isEmpty() ? "" : ADD_MARK)
                 + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
                 + DURABLY + " returning "
-                + COLUMNS;
-        return call("claim runs", (connection, again) -> {
+                + COLUMNS + ", not exists (select from reknit_lease l where l.name = reknit_run.owner and expires > "
+                + database.now() + ") as unleased";
+        AtomicBoolean isUnleased = new AtomicBoolean();
+        Sql.RowMapper<StoredRun> claimedRun = row -> {
+            isUnleased.set(row.getBoolean("unleased"));
+            return run(row);
+        };
+        List<StoredRun> claimed = call("claim runs", (connection, again) -> {
             long ticket = tickets.incrementAndGet();
             long[] lost =
                     unanswered.keySet().stream().mapToLong(Long::longValue).toArray();
@@ -408,12 +414,18 @@ public final class PostgresRunStore implements RunStore {
                     .flatMap(List::stream)
                     .toArray();
             try {
-                return Sql.list(connection, sql, PostgresRunStore::run, parameters);
+                return Sql.list(connection, sql, claimedRun, parameters);
             } catch (SQLException | RuntimeException unknown) {
                 unanswered.put(ticket, polls.get());
                 throw unknown;
             }
         });
+        if (isUnleased.get()) {
+            // The database's clock has jumped ahead. Processes without a lease would keep taking each other's runs, and
+            // each such claim counts as a crash.
+            Objects.requireNonNull(lease).renewAndReport();
+        }
+        return claimed;
     }
 
     /** Returns the condition for a due run. The subquery makes the time a constant, which an index can use. */

@@ -437,6 +437,16 @@ class PostgresWorkflowTest {
         }
 
         @Test
+        void allLeasesExpireAtOnce_theNextOwnerKeepsTheRun() {
+            begin("a", RunState.RUNNING);
+            RunStore other = open(sharing(direct));
+            sql.update("update reknit_lease set expires = 1");
+
+            assertThat(other.claim(SERVED, 1, true)).hasSize(1);
+            assertThat(store.claim(SERVED, 1, true)).isEmpty();
+        }
+
+        @Test
         void lostAnswers_loseAndRepeatNothing() {
             for (int message = 1; message <= 6; message++) {
                 wire.cutAt(wire.messages() + message, true);
