@@ -108,6 +108,7 @@
                         <include>dev.reknit.runtime.EditingAgentTest</include>
                         <include>dev.reknit.runtime.LateUseTest</include>
                         <include>dev.reknit.runtime.ListenableFutureTest</include>
+                        <include>dev.reknit.runtime.SecretsInEventsTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>
@@ -122,9 +123,11 @@
                         <include>dev.reknit.runtime.combinations.NestedCallsTest</include>
                         <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>
+                        <include>dev.reknit.runtime.fallback.ErrorParameterTest</include>
                         <include>dev.reknit.runtime.jmx.Copied</include>
                         <include>dev.reknit.runtime.redundancy.PoolOutageTest</include>
                         <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
+                        <include>dev.reknit.runtime.retry.ArgumentsTest</include>
                         <include>dev.reknit.runtime.retry.FailureCostTest</include>
                         <include>dev.reknit.runtime.resilient</include>
                         <include>dev.reknit.runtime.scope</include>

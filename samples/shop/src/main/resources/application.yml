@@ -15,7 +15,6 @@ reknit:
       folder: "${shop.folder}/store"
       backup: { to: "${shop.folder}/backups", every: 1m, keep: 3 hourly }
   metrics: { tags: { team: shop } }
-  weaving: { check: fail }
 
 management:
   endpoints: { web: { exposure: { include: "health,metrics,prometheus,reknit,reknitevents" } } }

@@ -16,7 +16,12 @@ public interface FailedCall {
     @Nullable
     Object target();
 
-    /** Returns the arguments of the call as an unmodifiable list. Primitives are boxed, and elements may be null. */
+    /**
+     * Returns the arguments of the call as an unmodifiable list. Primitives are boxed, and elements may be null.
+     *
+     * @throws IllegalStateException if the failed attempt may have consumed an argument that cannot be rewound, such as
+     *     an iterator
+     */
     List<@Nullable Object> arguments();
 
     /** The failure that the caller would see without the fallback. */

@@ -47,15 +47,19 @@ public @interface Fallback {
      *
      * <p>Overloads that take the parameters are preferred: first the overload with the most specific matching failure
      * type, then the overload without a failure parameter. Overloads that take only the failure are considered last. A
-     * failure that matches no overload reaches the caller.
+     * failure that matches no overload reaches the caller. If the failed attempt may have consumed an argument that
+     * cannot be rewound, such as an iterator, only the overloads that take only the failure are considered.
      *
      * <p>In a Spring bean, the method gets the advice that a call through the bean's proxy gets, such as its
      * transaction. A private, static or final method gets none.
      */
     String fallbackMethod() default "";
 
-    /** The exceptions that trigger the fallback, including subclasses. */
-    Class<? extends Throwable>[] applyOn() default {Throwable.class};
+    /**
+     * The exceptions that trigger the fallback, including subclasses. The default also covers an {@link Error} whose
+     * type a fallback method takes; a parameter of type {@link Throwable} adds none.
+     */
+    Class<? extends Throwable>[] applyOn() default {Exception.class};
 
     /** The exceptions that bypass the fallback, including subclasses; takes precedence over {@link #applyOn()}. */
     Class<? extends Throwable>[] skipOn() default {};

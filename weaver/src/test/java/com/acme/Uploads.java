@@ -1,18 +1,25 @@
 package com.acme;
 
+import dev.reknit.FailedCall;
 import dev.reknit.Fallback;
+import dev.reknit.FallbackHandler;
 import dev.reknit.Hedge;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.io.Reader;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -107,11 +114,112 @@ public class Uploads {
         return "kept " + new String(data.readAllBytes());
     }
 
+    @Retry(jitter = 0)
+    public String buffer(long before, ByteBuffer data) throws IOException {
+        connect();
+        return upload(StandardCharsets.UTF_8.decode(data).toString());
+    }
+
+    @Retry(jitter = 0)
+    public CompletionStage<String> stagedBuffer(ByteBuffer data) {
+        String text = StandardCharsets.UTF_8.decode(data).toString();
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                connect();
+                return upload(text);
+            } catch (IOException failure) {
+                throw new CompletionException(failure);
+            }
+        });
+    }
+
+    @Retry(jitter = 0)
+    public String random(RandomAccessFile data) throws IOException {
+        connect();
+        return upload(data.readLine());
+    }
+
+    @Retry(jitter = 0)
+    public String untyped(Object data) throws IOException {
+        connect();
+        return upload(new String(((InputStream) data).readAllBytes()));
+    }
+
+    /** Sets a mark of its own, after the first byte. */
+    @Retry(jitter = 0)
+    public String marking(InputStream data) throws IOException {
+        connect();
+        char first = (char) data.read();
+        data.mark(100);
+        return upload(first + new String(data.readAllBytes()));
+    }
+
+    @Retry(jitter = 0)
+    public void download(OutputStream to) throws IOException {
+        to.write("abc".getBytes());
+        upload("");
+        to.write("def".getBytes());
+    }
+
+    @Retry(jitter = 0)
+    public void append(FileChannel to) throws IOException {
+        to.write(ByteBuffer.wrap("abc".getBytes()));
+        upload("");
+    }
+
+    @Retry
+    public Object same(Iterator<String> data) {
+        return data;
+    }
+
+    @Retry
+    public Object sameStream(InputStream data) {
+        return data;
+    }
+
+    @Fallback(fallbackMethod = "rest")
+    public String saved(Iterator<String> rows) throws IOException {
+        return upload(rows.next());
+    }
+
+    private String rest(Iterator<String> rows) {
+        return "rest " + rows.next();
+    }
+
+    @Fallback(fallbackMethod = "either")
+    public String savedOrNoted(Iterator<String> rows) throws IOException {
+        return upload(rows.next());
+    }
+
+    private String either(Iterator<String> rows) {
+        return "rest " + rows.next();
+    }
+
+    private String either(IOException failure) {
+        return "noted " + failure.getMessage();
+    }
+
+    @Fallback(Curious.class)
+    public String handled(Iterator<String> rows) throws IOException {
+        return upload(rows.next());
+    }
+
+    /** Reads the arguments. */
+    public static final class Curious implements FallbackHandler<String> {
+        @Override
+        public String handle(FailedCall call) {
+            return "rest " + ((Iterator<?>) call.arguments().get(0)).next();
+        }
+    }
+
     @Hedge
     public void hedged(InputStream data) {}
 
-    @Retry
-    public void held(List<InputStream> data) {}
+    @Retry(jitter = 0)
+    public String held(List<InputStream> data) throws IOException {
+        connect();
+        return upload(new String(data.get(0).readAllBytes()));
+    }
 
     @Fallback(lastKnownGood = true)
     public InputStream logo() throws IOException {

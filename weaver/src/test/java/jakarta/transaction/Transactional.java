@@ -12,6 +12,7 @@ public @interface Transactional {
     /** Some of the types. */
     enum TxType {
         REQUIRED,
+        NOT_SUPPORTED,
         NEVER
     }
 }

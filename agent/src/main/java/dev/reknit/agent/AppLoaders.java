@@ -2,6 +2,7 @@ package dev.reknit.agent;
 
 import dev.reknit.runtime.encoding.LaterClasses;
 import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.select.Configured;
 import java.security.ProtectionDomain;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,7 +18,11 @@ final class AppLoaders implements LaterClasses.Judge {
     private final Options options;
     private volatile boolean tracking;
 
-    AppLoaders(RuleFiles rules, Options options) {
+    /** Whether the agent was attached from outside to a program that has run without it. */
+    final boolean isProgramRunning;
+
+    AppLoaders(RuleFiles rules, Options options, boolean isProgramRunning) {
+        this.isProgramRunning = isProgramRunning;
         this.rules = rules;
         this.options = options;
     }
@@ -41,7 +46,9 @@ final class AppLoaders implements LaterClasses.Judge {
      * them if no report is written.
      */
     Weaver plainWeaver() {
-        return options.report() == null ? Weaver.standard().withoutHints() : Weaver.standard();
+        Weaver weaver = Weaver.standard().with(Configured.UNKNOWN);
+        weaver = isProgramRunning ? weaver.inRunningProgram() : weaver;
+        return options.report() == null ? weaver.withoutHints() : weaver;
     }
 
     /** Returns whether the options enable tracking. */

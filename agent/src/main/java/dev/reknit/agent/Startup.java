@@ -19,6 +19,9 @@ public final class Startup {
     /** The system property in which the target JVM reports the result of attaching. */
     public static final String ATTACHED = "reknit.agent.attached";
 
+    /** The system property that a program sets while it attaches the agent to itself, at its start. */
+    public static final String SELF_ATTACHED = "reknit.agent.selfAttached";
+
     private static boolean installed;
 
     private Startup() {}
@@ -46,7 +49,7 @@ public final class Startup {
         Outcome outcome = new Outcome(new ApplicationLog(options.log()), report, rules, options);
         Home home = Gate.class.getClassLoader() == null ? Home.BOOTSTRAP : Home.SYSTEM;
         PlatformClasses platform = new PlatformClasses(rules.everywhere(), home == Home.BOOTSTRAP);
-        AppLoaders known = new AppLoaders(rules, options);
+        AppLoaders known = new AppLoaders(rules, options, attached && System.clearProperty(SELF_ATTACHED) == null);
         WeavingTransformer transformer = new WeavingTransformer(
                 options, new Modules(jvm), outcome, new LoaderRewriter(home), known, platform, attached);
         LaterClasses.ask(known);

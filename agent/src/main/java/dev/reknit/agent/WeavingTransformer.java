@@ -1,5 +1,6 @@
 package dev.reknit.agent;
 
+import dev.reknit.runtime.SetupFailures;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.LibraryStamp;
@@ -213,6 +214,9 @@ final class WeavingTransformer implements ClassFileTransformer {
         modules.connect(module);
         if (!inline) {
             appLoader.wovenAtLoad(name);
+        }
+        if (appLoaders.isProgramRunning) {
+            SetupFailures.tolerateIn(weaving.report().className());
         }
         outcome.woven(loader, weaving.report());
         if (options.isState(name)

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class WeavingTransformerTest {
     private final RuleFiles rules = new RuleFiles(List.of());
-    private final AppLoaders known = new AppLoaders(rules, Options.parse(null, new Properties()));
+    private final AppLoaders known = new AppLoaders(rules, Options.parse(null, new Properties()), false);
 
     /** An error that cannot even be converted to a string. */
     private static final class Unspeakable extends Error {

@@ -51,7 +51,7 @@ public interface WeaveSettings {
     @Input
     Property<Boolean> getCoverage();
 
-    /** Whether errors fail the build. If false, the members concerned stay unwoven. Default: true. */
+    /** Whether errors fail the build. If false, the methods concerned throw. Default: true. */
     @Input
     Property<Boolean> getFailOnError();
 

@@ -51,7 +51,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     /**
      * Whether an error in an annotation fails the build; then no class is woven. If false, errors are logged as
-     * warnings, the affected members stay unwoven, and everything else is woven.
+     * warnings, the affected methods throw when they are called, and everything else is woven.
      */
     @Parameter(property = "reknit.failOnError", defaultValue = "true")
     private boolean failOnError;

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Weaver {
     private static final Weaver STANDARD =
-            new Weaver(Rules.NONE, Configured.NONE, /* tracking= */ null, /* hints= */ true);
+            new Weaver(Rules.NONE, Configured.NONE, /* tracking= */ null, /* hints= */ true, /* running= */ false);
 
     private final Rules rules;
     /** The configuration that is validated against each class. */
@@ -65,7 +65,12 @@ public final class Weaver {
     /** Whether to compute the warnings that {@link #withoutHints} skips. */
     private final boolean hints;
 
-    private Weaver(Rules rules, Configured configured, @Nullable TrackingDecisions tracking, boolean hints) {
+    /** See {@link #inRunningProgram}. */
+    private final boolean running;
+
+    private Weaver(
+            Rules rules, Configured configured, @Nullable TrackingDecisions tracking, boolean hints, boolean running) {
+        this.running = running;
         this.hints = hints;
         this.rules = rules;
         this.configured = configured;
@@ -79,12 +84,12 @@ public final class Weaver {
 
     /** Returns a copy of this weaver with different rules. */
     public Weaver with(Rules other) {
-        return new Weaver(other, configured, tracking, hints);
+        return new Weaver(other, configured, tracking, hints, running);
     }
 
     /** Returns a copy that also validates the classes' configuration. Configuration does not affect the woven code. */
     public Weaver with(Configured configured) {
-        return new Weaver(rules, configured, tracking, hints);
+        return new Weaver(rules, configured, tracking, hints, running);
     }
 
     /**
@@ -92,7 +97,7 @@ public final class Weaver {
      * does not weave to {@link #letPass}.
      */
     public Weaver with(TrackingDecisions tracking) {
-        return new Weaver(rules, configured, tracking, hints);
+        return new Weaver(rules, configured, tracking, hints, running);
     }
 
     /**
@@ -100,7 +105,15 @@ public final class Weaver {
      * warnings about state, and the woven code are the same.
      */
     public Weaver withoutHints() {
-        return new Weaver(rules, configured, tracking, /* hints= */ false);
+        return new Weaver(rules, configured, tracking, /* hints= */ false, running);
+    }
+
+    /**
+     * Returns a copy for a program that has run without Reknit so far. A method with an error is only reported, and
+     * keeps working, unless it would lose data.
+     */
+    public Weaver inRunningProgram() {
+        return new Weaver(rules, configured, tracking, hints, /* running= */ true);
     }
 
     // ---- deciding which classes to weave
@@ -169,7 +182,7 @@ public final class Weaver {
     // ---- weaving a class before it is loaded
 
     /**
-     * Weaves a class. Members with invalid annotations are left unwoven and listed in the report.
+     * Weaves a class. Invalid annotations are listed in the report, and their methods are rewritten to throw.
      *
      * @param classFile the bytes to weave; malformed input causes no exception other than the one below
      * @param index finds the classes that this one names
@@ -212,6 +225,9 @@ public final class Weaver {
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
         Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
         ClassPlan selected = Selection.select(type, index, fromRules, configured, hints);
+        if (running) {
+            selected = selected.refusingOnlyForData();
+        }
         // Drop @Redundant from the class if code may access a field of its stateless proxy.
         ClassPlan checked = FrontFields.checked(selected, classFile, index);
         // Empty the plan if AspectJ has already woven the class.
@@ -335,7 +351,7 @@ public final class Weaver {
 
     /**
      * Like {@link #weaveLoaded(byte[], ClassIndex)}, but for use before the application has started. No work is in
-     * progress yet, so methods whose changes could not be saved are rewritten to throw.
+     * progress yet, so annotated methods whose policies are impossible are rewritten to throw.
      */
     public Weaving weaveLoadedEarly(byte[] classFile, ClassIndex index) {
         return weaveLoaded(classFile, index, /* inUse= */ false);

@@ -1,6 +1,7 @@
 package dev.reknit.weaver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.acme.Carrying;
 import dev.reknit.weaver.check.Problem;
@@ -35,9 +36,9 @@ class CarryingTest {
         return Weaver.standard().weave(classFile, INDEX).report();
     }
 
-    private static List<Problem> leftOut(Class<?> type) throws IOException {
+    private static List<Problem> errors(Class<?> type) throws IOException {
         return report(type).problems().stream()
-                .filter(each -> each.message().startsWith("not applied"))
+                .filter(each -> each.severity() == Problem.Severity.ERROR)
                 .toList();
     }
 
@@ -70,12 +71,14 @@ class CarryingTest {
     }
 
     @Test
-    void interfaceRequiresWhatTheClassLacks_warnsAndAppliesTheRest() throws Exception {
-        assertThat(call(make(Carrying.WithoutFallback.class), "ask")).isEqualTo("asked");
-        assertThat(leftOut(Carrying.WithoutFallback.class)).singleElement().satisfies(each -> {
-            assertThat(each.severity()).isEqualTo(Problem.Severity.WARNING);
-            assertThat(each.line()).contains("@Fallback.fallbackMethod = \"instead\": not applied: there is no");
-        });
+    void interfaceRequiresWhatTheClassLacks_isAnError() throws Exception {
+        assertThat(errors(Carrying.WithoutFallback.class))
+                .singleElement()
+                .satisfies(each ->
+                        assertThat(each.line()).contains("@Fallback.fallbackMethod = \"instead\": there is no"));
+        assertThatThrownBy(() -> call(make(Carrying.WithoutFallback.class), "ask"))
+                .cause()
+                .hasMessageContaining("was not called");
     }
 
     @Test
@@ -94,11 +97,11 @@ class CarryingTest {
     }
 
     @Test
-    void methodReference_causesAWarning() throws IOException {
-        assertThat(leftOut(Carrying.Making.class))
+    void methodReference_isAnError() throws IOException {
+        assertThat(errors(Carrying.Making.class))
                 .extracting(Problem::line)
                 .containsExactly(
-                        "com.acme.Carrying$Making: @Retry: not applied: com.acme.Carrying$Fetch asks for it, but is"
+                        "com.acme.Carrying$Making: @Retry: cannot be applied: com.acme.Carrying$Fetch asks for it, but is"
                                 + " implemented by a reference to call, which others may call as well; write a lambda that calls it");
     }
 }

@@ -85,9 +85,9 @@ class InheritanceTest {
     }
 
     @Test
-    void inheritedValueOutOfRange_isReportedAtItsDeclaration_andTheSubclassIsNotWoven() throws IOException {
+    void inheritedValueOutOfRange_isReportedAtItsDeclaration_andTheSubclassIsNotGuarded() throws IOException {
         Weaving weaving = weave(Heirs.HeirOfWrong.class);
-        assertThat(weaving.classFile()).isNull();
+        assertThat(weaving.report().guards()).isEmpty();
         assertThat(weaving.report().problems())
                 .singleElement()
                 .isEqualTo(weave(Heirs.Wrong.class).report().problems().get(0))

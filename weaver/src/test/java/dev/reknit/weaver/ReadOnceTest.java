@@ -8,24 +8,29 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.RandomAccessFile;
 import java.io.StringReader;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +59,11 @@ class ReadOnceTest {
         ELEMENTS("elements", false),
         FILE_CHANNEL("channel", true),
         CHANNEL("channel", false),
+        BUFFER("buffer", true),
+        STAGED_BUFFER("stagedBuffer", true),
+        RANDOM_ACCESS("random", true),
+        UNTYPED("untyped", false),
+        HELD("held", false),
         ALTERNATE("alternate", true),
         ALTERNATE_SOCKET("alternate", false);
 
@@ -69,7 +79,7 @@ class ReadOnceTest {
             byte[] bytes = DATA.getBytes();
             Path file = Files.write(folder.resolve("data"), bytes);
             return switch (this) {
-                case BYTES, STAGED_BYTES, ALTERNATE -> new ByteArrayInputStream(bytes);
+                case BYTES, STAGED_BYTES, ALTERNATE, UNTYPED -> new ByteArrayInputStream(bytes);
                 case BUFFERED -> new BufferedInputStream(socket(bytes));
                 case FILE -> new FileInputStream(file.toFile());
                 case SOCKET, STAGED_SOCKET, ALTERNATE_SOCKET -> socket(bytes);
@@ -77,6 +87,9 @@ class ReadOnceTest {
                 case DECODED -> new InputStreamReader(socket(bytes));
                 case ITERATOR -> List.of("da", "ta").iterator();
                 case ELEMENTS -> Stream.of("da", "ta");
+                case BUFFER, STAGED_BUFFER -> ByteBuffer.wrap(("<" + DATA + ">").getBytes(), 1, bytes.length);
+                case RANDOM_ACCESS -> new RandomAccessFile(file.toFile(), "r");
+                case HELD -> List.of(new ByteArrayInputStream(bytes));
                 case FILE_CHANNEL -> FileChannel.open(file);
                 case CHANNEL -> Channels.newChannel(socket(bytes));
             };
@@ -109,7 +122,9 @@ class ReadOnceTest {
                 .findFirst()
                 .orElseThrow();
         try {
-            Object result = method.invoke(uploads, argument);
+            Object result = method.getParameterCount() == 1
+                    ? method.invoke(uploads, argument)
+                    : method.invoke(uploads, 1L, argument);
             return result instanceof CompletionStage<?> stage
                     ? stage.toCompletableFuture().get(10, TimeUnit.SECONDS)
                     : result;
@@ -129,10 +144,15 @@ class ReadOnceTest {
 
     @ParameterizedTest
     @EnumSource
-    void attemptFailsBeforeReading_nextAttemptReadsEverything(Given given) throws Throwable {
+    void attemptFailsBeforeReading_nextFindsAllOrIsNotMade(Given given) throws Throwable {
         set("refused", 2);
+        Object argument = given.make();
 
-        assertThat(call(given.method, given.make())).isEqualTo(DATA);
+        if (given.rewinds || given == Given.ELEMENTS) {
+            assertThat(call(given.method, argument)).isEqualTo(DATA);
+        } else {
+            assertThat(catchThrowable(() -> call(given.method, argument))).hasMessageContaining("refused");
+        }
     }
 
     @ParameterizedTest
@@ -152,9 +172,8 @@ class ReadOnceTest {
         }
     }
 
-    /** There is no separate body method, so the argument cannot be replaced. */
     @ParameterizedTest
-    @EnumSource(names = {"BYTES", "BUFFERED", "FILE", "SOCKET"})
+    @EnumSource(names = {"BYTES", "BUFFERED", "FILE", "SOCKET", "TEXT", "BUFFER", "ITERATOR"})
     void alreadyLoadedClass_readsEverythingOrIsNotRetried(Given given) throws Throwable {
         uploads = make(true);
 
@@ -171,11 +190,46 @@ class ReadOnceTest {
     }
 
     @Test
-    void fallbackReadsAConsumedArgument_fails() throws Throwable {
+    void attemptHasMovedTheMark_isNotRetried() throws Throwable {
+        for (Given each : List.of(Given.BYTES, Given.BUFFERED)) {
+            set("broken", 1);
+            assertThat(catchThrowable(() -> call("marking", each.make()))).hasMessage("broken");
+        }
+        assertThat(found()).hasSize(2);
+    }
+
+    @Test
+    void attemptHasWritten_isNotRetried() throws Throwable {
         set("broken", 1);
-        assertThat(catchThrowable(() -> call("kept", Given.SOCKET.make())))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("has already consumed this input");
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        assertThat(catchThrowable(() -> call("download", written))).hasMessage("broken");
+        assertThat(written).hasToString("abc");
+
+        set("broken", 1);
+        Path file = folder.resolve("appended");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            assertThat(catchThrowable(() -> call("append", channel))).hasMessage("broken");
+        }
+        assertThat(file).hasContent("abc");
+    }
+
+    @Test
+    void method_receivesTheCallersObjects() throws Throwable {
+        Object iterator = Given.ITERATOR.make();
+        Object zip = new ZipInputStream(InputStream.nullInputStream());
+
+        assertThat(call("same", iterator)).isSameAs(iterator);
+        assertThat(call("sameStream", zip)).isSameAs(zip);
+    }
+
+    @Test
+    void consumedArgument_reachesNoFallback() throws Throwable {
+        set("broken", 4);
+        assertThat(catchThrowable(() -> call("kept", Given.SOCKET.make()))).hasMessage("broken");
+        assertThat(catchThrowable(() -> call("saved", Given.ITERATOR.make()))).hasMessage("broken");
+        assertThat(call("savedOrNoted", Given.ITERATOR.make())).isEqualTo("noted broken");
+        assertThat(catchThrowable(() -> call("handled", Given.ITERATOR.make())))
+                .hasMessageContaining("argument 1 can be used once only");
         set("broken", 1);
         assertThat(call("kept", Given.BYTES.make())).isEqualTo("kept data");
     }
@@ -199,7 +253,7 @@ class ReadOnceTest {
 
         assertThat(problems).allMatch(each -> each.severity() == Problem.Severity.WARNING);
         assertThat(problems)
-                .filteredOn(each -> each.message().contains("can be read once only"))
+                .filteredOn(each -> each.message().contains(" once only"))
                 .extracting(Problem::member)
                 .containsExactlyInAnyOrder(
                         "stream(InputStream)",
@@ -209,13 +263,18 @@ class ReadOnceTest {
                         "elements(Stream)",
                         "channel(ReadableByteChannel)",
                         "alternate(InputStream)",
+                        "marking(InputStream)",
+                        "download(OutputStream)",
+                        "same(Iterator)",
+                        "sameStream(InputStream)",
                         "hedged(InputStream)",
                         "held(List)",
                         "logo()");
         assertThat(problems)
                 .extracting(Problem::line)
-                .contains("com.acme.Uploads.held(List): @Retry: argument 1 is or holds a java.io.InputStream, which"
-                        + " can be read once only, so that an attempt that has read it is the last, unless it can be"
-                        + " rewound; take a file, an array of bytes or a collection, or a Supplier that opens it");
+                .contains(
+                        "com.acme.Uploads.held(List): @Retry: argument 1 is or holds a java.io.InputStream, which"
+                                + " can be used once only, so that an attempt that has begun is the last, unless the argument"
+                                + " can be rewound; take a file, an array of bytes or a collection, or a Supplier that opens it");
     }
 }

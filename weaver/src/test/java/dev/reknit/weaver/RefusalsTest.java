@@ -96,14 +96,13 @@ class RefusalsTest {
     }
 
     @Test
-    void classAnnotation_skipsMethodsThatItCannotApplyTo() throws IOException {
+    void classAnnotation_coveredMethodThatCannotBeGuarded_isAnError() throws IOException {
         Weaving weaving = Weaver.standard().weave(classFile(ByClass.class), index());
-        assertThat(weaving.classFile()).isNull();
         assertThat(lines(weaving))
-                .containsExactly("RefusalsTest$ByClass.stage(): @Retry: not applied: it returns"
+                .containsExactly("RefusalsTest$ByClass.stage(): @Retry: it returns"
                         + " dev.reknit.weaver.RefusalsTest$OwnFuture, which Reknit cannot create;"
                         + " let it return CompletionStage or CompletableFuture");
-        assertThat(weaving.report().problems()).allMatch(each -> each.severity() == Problem.Severity.WARNING);
+        assertThat(weaving.report().problems()).allMatch(each -> each.severity() == Problem.Severity.ERROR);
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Reloads the given classes with weaving, and delegates all others to its parent. */
-final class WovenLoader extends ClassLoader {
+class WovenLoader extends ClassLoader {
     private final Weaver weaver;
     private final boolean asLoaded;
     private final Predicate<String> own;

@@ -103,6 +103,7 @@ public final class SelfAttach implements Consumer<List<Path>> {
                         MissingWeaving.scanOptions(EXAMINED.stream().filter(Files::isDirectory)))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
         command.environment().keySet().removeAll(INHERITED);
+        System.setProperty(Startup.SELF_ATTACHED, "true");
         Process child = command.start();
         try {
             if (!child.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -114,6 +115,7 @@ public final class SelfAttach implements Consumer<List<Path>> {
             }
         } finally {
             child.destroy();
+            System.clearProperty(Startup.SELF_ATTACHED);
         }
     }
 }

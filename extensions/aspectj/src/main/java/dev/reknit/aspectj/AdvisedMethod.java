@@ -7,11 +7,13 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.MethodGuard;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.state.CheckpointGate;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import org.aspectj.lang.JoinPoint;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.reflect.MethodSignature;
@@ -55,8 +57,9 @@ final class AdvisedMethod {
         Declared declared = Declared.of(method);
         Method recorded =
                 declared.annotation(Workflow.class) != null || declared.annotation(Step.class) != null ? method : null;
-        if (Refusals.reason(method).isPresent()) {
-            return new AdvisedMethod(null, null, recorded);
+        Optional<String> refusal = Refusals.reason(method);
+        if (refusal.isPresent()) {
+            throw new SetupException(Refusals.site(method) + " was not called: " + refusal.get(), null);
         }
         Checkpointed checkpointed = declared.annotation(Checkpointed.class);
         CheckpointedBody state = checkpointed == null

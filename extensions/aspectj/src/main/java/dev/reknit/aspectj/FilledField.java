@@ -1,7 +1,6 @@
 package dev.reknit.aspectj;
 
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.SetupFailures;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.redundancy.RedundantField;
 import java.lang.invoke.MethodHandles;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link dev.reknit.Redundant} field, initialized on its first read by code that AspectJ has woven. If initialization
- * fails, an error is logged once and the field is left unchanged. Safe for use by several threads.
+ * fails, the read throws. Safe for use by several threads.
  */
 final class FilledField {
     private static final ClassValue<Map<String, FilledField>> FIELDS = new ClassValue<>() {
@@ -27,19 +26,17 @@ final class FilledField {
     private final RedundantField redundant;
     private final Site site;
 
-    /** The reflected field; null once its initialization has failed. */
-    private volatile @Nullable Field field;
+    private final Field field;
 
     private FilledField(Class<?> owner, String name) {
         MethodHandles.Lookup lookup = AdvisedClass.lookup(owner);
         redundant = RedundantField.of(lookup, name);
         site = new Site(owner, name);
         try {
-            Field found = owner.getDeclaredField(name);
-            found.setAccessible(true);
-            field = found;
+            field = owner.getDeclaredField(name);
+            field.setAccessible(true);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError failure) {
-            giveUp(failure);
+            throw SetupFailures.exception(site, failure);
         }
     }
 
@@ -60,25 +57,19 @@ final class FilledField {
      * @param owner the object; null for a static field
      */
     void fill(@Nullable Object owner) {
-        Field target = field;
         try {
-            if (target != null && target.get(owner) == null) {
-                fill(target, owner);
+            if (field.get(owner) == null) {
+                fillOnce(owner);
             }
         } catch (ReflectiveOperationException | RuntimeException failure) {
-            giveUp(failure);
+            throw SetupFailures.exception(site, failure);
         }
     }
 
     /** Initializes the field if it is still null. Synchronized, so that all threads see the same instance. */
-    private synchronized void fill(Field target, @Nullable Object owner) throws IllegalAccessException {
-        if (target.get(owner) == null) {
-            target.set(owner, redundant.instance(owner));
+    private synchronized void fillOnce(@Nullable Object owner) throws IllegalAccessException {
+        if (field.get(owner) == null) {
+            field.set(owner, redundant.instance(owner));
         }
-    }
-
-    private void giveUp(Throwable failure) {
-        field = null;
-        Environment.system().publish(new Event.PlanFailed(site, failure));
     }
 }

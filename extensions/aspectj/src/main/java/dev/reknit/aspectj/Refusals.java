@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Detects and reports annotations that AspectJ weaving cannot support. */
+/** Detects annotations that AspectJ weaving cannot support. */
 final class Refusals {
     private static final List<Class<? extends Annotation>> ON_CLASSES = List.of(
             Resilient.class,
@@ -56,7 +56,10 @@ final class Refusals {
 
     private Refusals() {}
 
-    /** Reports each method of a class whose annotations have no effect. Called once per class. */
+    /**
+     * Reports the annotated methods of a class that have no body. Any other unsupported method throws when it is
+     * called. Called once per class.
+     */
     static void report(Class<?> type) {
         if (GeneratedClasses.isContainerMade(type.getName(), type.isSynthetic())) {
             return;
@@ -66,7 +69,12 @@ final class Refusals {
         }
         try {
             for (Method each : type.getDeclaredMethods()) {
-                reason(each).ifPresent(reason -> publish(each, reason));
+                if (isBodiless(each)) {
+                    reason(each)
+                            .ifPresent(reason -> Environment.system()
+                                    .publish(new Event.PlanFailed(
+                                            site(each), new UnsupportedOperationException(reason))));
+                }
             }
         } catch (LinkageError unreadable) {
             // Reflection fails if the class refers to a missing class; each method's guard reports that.
@@ -85,20 +93,22 @@ final class Refusals {
         }
     }
 
-    private static void publish(Method method, String reason) {
+    static Site site(Method method) {
         String parameters = Arrays.stream(method.getParameterTypes())
                 .map(Class::getSimpleName)
                 .collect(Collectors.joining(","));
-        Site site = new Site(method.getDeclaringClass(), method.getName() + "(" + parameters + ")");
-        String policies =
-                policies(method).map(each -> "@" + each.getSimpleName()).collect(Collectors.joining(", "));
-        Environment.system()
-                .publish(new Event.PlanFailed(
-                        site, new UnsupportedOperationException(policies + " not possible by AspectJ: " + reason)));
+        return new Site(method.getDeclaringClass(), method.getName() + "(" + parameters + ")");
     }
 
     /** Returns why the annotations that apply to a method are unsupported; empty if they are supported or absent. */
     static Optional<String> reason(Method method) {
+        return obstacle(method)
+                .map(obstacle ->
+                        policies(method).map(each -> "@" + each.getSimpleName()).collect(Collectors.joining(", "))
+                                + " not possible by AspectJ: " + obstacle);
+    }
+
+    private static Optional<String> obstacle(Method method) {
         if (method.isSynthetic() || policies(method).findAny().isEmpty()) {
             return Optional.empty();
         }
@@ -139,6 +149,10 @@ final class Refusals {
                 : Optional.empty();
     }
 
+    private static boolean isBodiless(Method method) {
+        return (method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) != 0;
+    }
+
     private static boolean hasAttempts(Method method) {
         return policies(method).anyMatch(each -> each != Checkpointed.class);
     }
@@ -147,7 +161,7 @@ final class Refusals {
      * Returns the annotations that apply to a method. For an abstract or native method, only its own annotations count.
      */
     private static Stream<Class<? extends Annotation>> policies(Method method) {
-        boolean bodiless = (method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) != 0;
+        boolean bodiless = isBodiless(method);
         Declared declared = Declared.of(method);
         return Stream.concat(ON_CLASSES.stream(), Stream.of(Redundant.class, Journaled.class, Atomic.class))
                 .filter(each -> bodiless ? method.isAnnotationPresent(each) : declared.annotation(each) != null);

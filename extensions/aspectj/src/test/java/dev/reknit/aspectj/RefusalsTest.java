@@ -61,7 +61,7 @@ class RefusalsTest {
         for (String each : List.of("written", "covered")) {
             assertThat(Refusals.reason(Durable.class.getDeclaredMethod(each)))
                     .hasValueSatisfying(
-                            reason -> assertThat(reason).startsWith("durable objects need generated members"));
+                            reason -> assertThat(reason).contains("durable objects need generated members"));
         }
         assertThat(Refusals.reason(Durable.class.getDeclaredMethod("alone"))).isEmpty();
     }

@@ -58,24 +58,20 @@ class ReknitAspectTest {
     }
 
     @Test
-    void redundantFieldOfAClassType_isLeftUnsetAndReported() {
-        List<String> told = toldBy(() -> assertThat(subject.notAnInterface()).isNull());
-        assertThat(told)
-                .containsExactly("Subject.notAnInterface: Redundant on Subject.notAnInterface: the type of the"
+    void redundantFieldOfAClassType_failsTheRead() {
+        assertThatThrownBy(subject::notAnInterface)
+                .hasRootCauseMessage("Redundant on Subject.notAnInterface: the type of the"
                         + " field is java.lang.String; it must be an interface, and not a sealed one");
     }
 
     @Test
-    void invalidValue_runsUnguardedAndIsReported() {
-        List<String> told = toldBy(() -> assertThatThrownBy(subject::wrong).isInstanceOf(IllegalStateException.class));
-        assertThat(subject.attempts).isEqualTo(1);
-        assertThat(told)
-                .hasSize(1)
-                .allSatisfy(each -> assertThat(each).contains("maxRetries").contains("-7"));
+    void invalidValue_failsTheCallBeforeItsBody() {
+        assertThatThrownBy(subject::wrong).hasMessageContainingAll("maxRetries", "-7");
+        assertThat(subject.attempts).isZero();
     }
 
     @Test
-    void unsupportedFeature_isReportedOnFirstUseOfTheClass() {
+    void unsupportedMethod_throws_orIsReportedIfItHasNoBody() {
         Subject.Refused refused = new Subject.Refused() {
             @Override
             int bodiless() {
@@ -86,10 +82,9 @@ class ReknitAspectTest {
         assertThat(told)
                 .allMatch(each -> each.contains("@Retry not possible by AspectJ: "))
                 .extracting(each -> each.substring(0, each.indexOf(':')))
-                .containsExactlyInAnyOrder(
-                        "Subject$Refused.locked()", "Subject$Refused.bodiless()", "Subject$Refused.staged()");
-        assertThatThrownBy(refused::locked).hasNoSuppressedExceptions();
-        assertThatThrownBy(refused::staged).hasNoSuppressedExceptions();
+                .containsExactly("Subject$Refused.bodiless()");
+        assertThatThrownBy(refused::locked).hasMessageContaining("@Retry not possible by AspectJ: the monitor");
+        assertThatThrownBy(refused::staged).hasMessageContaining("@Retry not possible by AspectJ: it returns");
     }
 
     private static List<String> toldBy(Runnable use) {

@@ -60,7 +60,7 @@ public record ReknitProperties(
      *
      * @param check the reaction to them
      */
-    public record Weaving(@DefaultValue("warn") Check check) {}
+    public record Weaving(@DefaultValue("fail") Check check) {}
 
     /**
      * Health.
@@ -71,8 +71,6 @@ public record ReknitProperties(
 
     /** The reaction to annotated beans that are not woven. */
     public enum Check {
-        /** Unwoven beans are logged; an unwoven durable bean fails the start. */
-        WARN,
         /** The application does not start. */
         FAIL,
         /** No check. */

@@ -9,25 +9,12 @@ import dev.reknit.runtime.event.Severity;
 
 /** The codes of the events that the Spring Boot integration publishes. */
 public enum SpringCode implements Condition {
-    SPRING_BEANS_NOT_WOVEN("weave", WARN, "beans are not woven, their annotations have no effect", "beans fix", ""),
     SPRING_REACTOR_MISSING(
             "weave",
             WARN,
             "reactive result of a client is not guarded",
             "class method resultType",
             "add the dependency dev.reknit:reknit-reactor"),
-    SPRING_TRANSACTION_SHARED(
-            "weave",
-            WARN,
-            "attempts woven by AspectJ share one transaction",
-            "class method",
-            "put the policies on the caller, or set reknit.transactions = around"),
-    SPRING_ASYNC_NOT_BLOCKING(
-            "weave",
-            WARN,
-            "@Async method woven by AspectJ is guarded as non-blocking",
-            "class method",
-            "put the policies on a blocking method that it calls, or weave with Reknit's plugin or agent"),
     SPRING_CALLER_TRANSACTION_FAILED(
             "retry",
             WARN,

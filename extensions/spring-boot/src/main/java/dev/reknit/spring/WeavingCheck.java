@@ -6,7 +6,6 @@ import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.Declared;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
@@ -26,10 +25,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.StringUtils;
 
-/**
- * Reports annotated beans whose classes are not woven, as shown by the absence of {@code reknit$} members. An unwoven
- * durable class fails the start.
- */
+/** Fails the start if annotated beans are not woven, as shown by the absence of {@code reknit$} members. */
 final class WeavingCheck implements SmartInitializingSingleton {
     static final String BEAN = "reknitWeavingCheck";
     private static final String PLUGIN = """
@@ -83,17 +79,10 @@ final class WeavingCheck implements SmartInitializingSingleton {
         }
         String names = unwoven.stream().map(Class::getName).collect(Collectors.joining(", "));
         boolean durable = unwoven.stream().anyMatch(WeavingCheck::isUnwovenDurable);
-        if (durable || check == Check.FAIL) {
-            throw new NotWovenException(
-                    (durable
-                                    ? "Durable objects would start empty and save nothing"
-                                    : "Reknit's annotations have no effect")
-                            + ", because these classes are not woven: " + names + ".",
-                    remedy(unwoven));
-        }
-        Environment.system()
-                .publish(SpringCode.SPRING_BEANS_NOT_WOVEN.with(
-                        names, remedy(unwoven).replaceAll("\\n *", " ")));
+        throw new NotWovenException(
+                (durable ? "Durable objects would start empty and save nothing" : "Reknit's annotations have no effect")
+                        + ", because these classes are not woven: " + names + ".",
+                remedy(unwoven));
     }
 
     private static String remedy(Set<Class<?>> unwoven) {

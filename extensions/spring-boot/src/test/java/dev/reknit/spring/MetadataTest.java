@@ -93,7 +93,7 @@ class MetadataTest {
                 "reknit.weaving.check",
                 ReknitProperties.Check.class.getName(),
                 "How to handle annotated beans that are not woven.",
-                "warn");
+                "fail");
         add(
                 "reknit.transactions",
                 ReknitProperties.Transactions.class.getName(),

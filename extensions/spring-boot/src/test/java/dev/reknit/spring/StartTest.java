@@ -95,30 +95,28 @@ class StartTest {
     }
 
     @Test
-    void beanIsNotWoven_logSaysWhatToAdd(CapturedOutput output) {
-        assertThat(starts()).isTrue();
+    void beanIsNotWoven_failsTheStartAndSaysWhatToAdd(CapturedOutput output) {
+        assertThat(starts()).isFalse();
 
         assertThat(output)
                 .contains(
-                        "code=SPRING_BEANS_NOT_WOVEN beans=" + Mirror.class.getName(),
+                        "APPLICATION FAILED TO START",
+                        "not woven: " + Mirror.class.getName(),
                         "<artifactId>reknit-maven-plugin</artifactId>");
     }
 
     @Test
-    void beanIsNotWoven_failsTheStartIfAskedTo(CapturedOutput output) {
-        assertThat(starts("--reknit.weaving.check=fail")).isFalse();
-
-        assertThat(output).contains("APPLICATION FAILED TO START", "not woven: " + Mirror.class.getName());
+    void checkIsOff_applicationStarts() {
+        assertThat(starts("--reknit.weaving.check=off")).isTrue();
     }
 
     @Test
-    void beanBehindAnInterfaceProxyIsNotWoven_failsTheStartIfAskedTo() {
+    void beanBehindAnInterfaceProxyIsNotWoven_failsTheStart() {
         Remote proxy = ProxyFactory.getProxy(Remote.class, new SingletonTargetSource(new Mirror()));
 
         new ApplicationContextRunner()
                 .withUserConfiguration(ReknitAutoConfiguration.class)
                 .withBean(Remote.class, () -> proxy)
-                .withPropertyValues("reknit.weaving.check=fail")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining(Mirror.class.getName()));
     }
 

@@ -23,8 +23,8 @@ final class AttemptRunner {
     /** The target of further attempts; null for the body. */
     private @Nullable Invoker alternate;
 
-    /** The arguments that can be read only once; null if there are none, or {@link #prepare} has not run. */
-    private @Nullable Inputs readOnceArguments;
+    /** The arguments that attempts consume; null until {@link #inputs()} needs them. */
+    private @Nullable Inputs inputs;
 
     /** The binding of {@link MarkedAttempt#begin}, while the woven method makes an attempt on the caller's thread. */
     private AttemptMark.@Nullable Binding wovenAttempt;
@@ -39,16 +39,23 @@ final class AttemptRunner {
 
     /**
      * Prepares a call that has left the fast path before its first attempt: discards the mark of that attempt, and
-     * makes read-once arguments usable for further attempts where possible.
+     * records the positions of the arguments for further attempts.
      */
     void prepare() {
-        Guarded method = run.method();
         run.repeats().discardFirstAttempt();
-        if (method.readsOnce()) {
-            readOnceArguments =
-                    Inputs.of(method.method().getParameterTypes(), run.arguments(), body == null && method.hasBody());
-            run.replaceArguments(readOnceArguments.given());
+        Inputs rewindable = run.method().hasRewindableParameter() ? inputs() : null;
+        if (rewindable != null) {
+            rewindable.recordPositions();
         }
+    }
+
+    /** Returns the arguments that attempts consume; null unless the target is a method with parameters. */
+    @Nullable
+    Inputs inputs() {
+        if (inputs == null && run.method() instanceof GuardedMethod method && run.arguments().length > 0) {
+            inputs = new Inputs(method.method(), run.arguments());
+        }
+        return inputs;
     }
 
     /** Begins an attempt, and publishes that if a listener or tracer needs attempt events. */
@@ -79,8 +86,8 @@ final class AttemptRunner {
         // A layer may run the attempt on another thread, so the mark is bound inside the layers.
         MarkedAttempt plain = new MarkedAttempt(alternate);
         Invoker attempt = run.layers().within(plain);
-        // The woven method can run the body only if no layer wraps it, and its target and arguments are unchanged.
-        if (attempt != plain || alternate != null || (readOnceArguments != null && readOnceArguments.isReplaced())) {
+        // The woven method can run the body only if no layer wraps it, and its target is unchanged.
+        if (attempt != plain || alternate != null) {
             return attempt;
         }
         try {
@@ -143,15 +150,18 @@ final class AttemptRunner {
 
     /** Records that the running attempt was abandoned, and may still read the arguments. */
     void abandoned() {
-        if (readOnceArguments != null) {
-            readOnceArguments.leave();
+        Inputs used = inputs();
+        if (used != null) {
+            used.leave();
         }
     }
 
     /** See {@link Run#rewind}. */
     @Nullable
     String rewind() {
-        return readOnceArguments == null ? null : readOnceArguments.rewind();
+        // If an earlier attempt has begun, the arguments were rewound before the latest one.
+        Inputs used = run.wasNotStarted() ? null : inputs();
+        return used == null ? null : used.rewind();
     }
 
     /** See {@link Run#attempt}. */

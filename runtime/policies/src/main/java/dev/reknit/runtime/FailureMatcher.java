@@ -26,18 +26,18 @@ public final class FailureMatcher {
      * @param except the excluded types, with their subclasses; they take precedence
      */
     public FailureMatcher(Class<? extends Throwable>[] on, Class<? extends Throwable>[] except) {
-        this.on = List.of(on);
-        this.except = List.of(except);
+        this(List.of(on), List.of(except));
     }
 
-    private FailureMatcher(List<Class<? extends Throwable>> on) {
-        this.on = on;
-        this.except = List.of();
+    /** As the other constructor, for lists. */
+    public FailureMatcher(List<Class<? extends Throwable>> on, List<Class<? extends Throwable>> except) {
+        this.on = List.copyOf(on);
+        this.except = List.copyOf(except);
     }
 
     /** Returns a matcher that every failure matches. */
     public static FailureMatcher any() {
-        return new FailureMatcher(List.of(Throwable.class));
+        return new FailureMatcher(List.of(Throwable.class), List.of());
     }
 
     /** Returns whether a failure matches. */

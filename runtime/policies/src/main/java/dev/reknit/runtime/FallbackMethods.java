@@ -69,7 +69,8 @@ final class FallbackMethods {
         List<Answer> failureOnlyAnswers = new ArrayList<>();
         withFailureOnly.forEach((method, failure) -> {
             if (found.isEmpty() || belongsToGuardedMethod(method)) {
-                insert(new Answer(failure, invoker(attribute, method, parameters.length)), failureOnlyAnswers);
+                Invoker body = new WithoutArguments(invoker(attribute, method, parameters.length));
+                insert(new Answer(failure, body), failureOnlyAnswers);
             }
         });
         found.addAll(failureOnlyAnswers);
@@ -150,6 +151,14 @@ final class FallbackMethods {
             }
             return fallback.invoke(self, arguments.toArray());
         };
+    }
+
+    /** Calls a fallback method that takes only the failure. */
+    record WithoutArguments(Invoker body) implements Invoker {
+        @Override
+        public @Nullable Object invoke(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
+            return body.invoke(self, arguments);
+        }
     }
 
     /** Calls a fallback method that has no parameter for the failure. */

@@ -3,12 +3,13 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
-import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
+import java.nio.Buffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,8 @@ import org.jspecify.annotations.Nullable;
  * before successes could be counted call {@link #enter} instead of {@link #begin}, and take the detour while counting
  * is on.
  *
- * <p>The plan is built when it is first needed. If that fails, an error is logged and the method runs unguarded until a
- * later call builds it; if a class of the runtime is missing, the call fails instead. Thread-safe.
+ * <p>The plan is built when it is first needed. If that fails, the call throws a {@link SetupException}, which no
+ * policy sees, and the next call tries again. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -140,7 +141,7 @@ public final class Gate {
      *     needs to see a first attempt that succeeds
      */
     public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
-        return of(new GuardTarget.Named(lookup, name, descriptor), slots);
+        return of(new GuardTarget.Named(lookup, name, descriptor, /* isWrapper= */ slots > 0), slots);
     }
 
     /** Creates the gate of a method whose class an earlier weaver has stamped. The stamp is ignored. */
@@ -159,8 +160,10 @@ public final class Gate {
      * @param declaredQuiet whether the weaver found that no policy needs to see a first attempt that succeeds
      */
     static Gate withoutSlots(MethodHandles.Lookup lookup, String name, String descriptor, boolean declaredQuiet) {
-        return FastPaths.register(
-                new Gate(new GuardTarget.Named(lookup, name, descriptor), /* slots= */ 0, declaredQuiet));
+        return FastPaths.register(new Gate(
+                new GuardTarget.Named(lookup, name, descriptor, /* isWrapper= */ false),
+                /* slots= */ 0,
+                declaredQuiet));
     }
 
     // ---- the start of a call
@@ -199,7 +202,12 @@ public final class Gate {
             if (tryQuietPath()) {
                 return null;
             }
-            known = lookUpWay(self);
+            try {
+                known = lookUpWay(self);
+            } catch (IllegalStateException notSetUp) {
+                // The wrapper would take the exception for that of an attempt. The detour repeats the set-up instead.
+                throw Detour.TAKEN;
+            }
         }
         if (known.detours()) {
             throw Detour.TAKEN;
@@ -219,7 +227,7 @@ public final class Gate {
     private boolean tryQuietPath() {
         stackReserve.requireOnce(); // The first call may have to read the configuration.
         SystemTime.resume(); // A shutdown may have paused the background work, and the runtime is now in use again.
-        boolean unconfigured = Environment.current() == Environment.system() && isUnconfigured();
+        boolean unconfigured = Environment.current() == Environment.system() && isUnconfigured() && target.isReadable();
         if (unconfigured) {
             FastPaths.makeQuiet(this);
         }
@@ -251,6 +259,11 @@ public final class Gate {
         return known != null ? known : lookUpWay(self);
     }
 
+    /** Returns the position and limit of a buffer, which the wrapper passes after its tickets if an attempt fails. */
+    public static long position(@Nullable Buffer buffer) {
+        return buffer == null ? 0 : (long) buffer.position() << Integer.SIZE | buffer.limit();
+    }
+
     /** Returns the way for a receiver, which is null for a static method. */
     public Way way(@Nullable Object self) {
         Way known = way;
@@ -268,10 +281,7 @@ public final class Gate {
         WayCache cache = ways(environment);
         // asWanted() selects the variant that counts, publishes or marks calls as the environment now requires.
         Way found = cache.of(self == null ? null : self.getClass()).asWanted();
-        if (environment == Environment.system()
-                && bypass == null
-                && !WayCache.isFailed(found)
-                && isWorthCaching(found)) {
+        if (environment == Environment.system() && bypass == null && isWorthCaching(found)) {
             FastPaths.cacheWay(this, cache, found);
         }
         return found;
@@ -487,8 +497,8 @@ public final class Gate {
     }
 
     /**
-     * Creates the run of a call whose first attempt failed; returns null if the method runs unguarded. An error here
-     * must not replace the application's exception, unless a part of the runtime is missing.
+     * Creates the run of a call whose first attempt failed; returns null if no policy applies. An error here
+     * must not replace the application's exception, unless the policies cannot be set up.
      */
     @Nullable
     Run beginRun(
@@ -498,6 +508,9 @@ public final class Gate {
             @Nullable Object self,
             @Nullable Object[] arguments,
             @Nullable Attempt body) {
+        if (slots > 0 && callWay == null && failure instanceof SetupException) {
+            return null; // The wrapper has no way because the set-up has failed, so no attempt was made.
+        }
         try {
             if (failure instanceof StackOverflowError overflow) {
                 stackReserve.requireDuring(overflow);
@@ -517,13 +530,13 @@ public final class Gate {
             }
             boolean unguarded = found.plan().isEmpty() && !(failure instanceof Detour);
             return unguarded ? null : new Run(found, self, arguments, tickets, body, timedFor);
-        } catch (IllegalStateException incomplete) {
-            // The set-up has thrown an IncompleteRuntimeException, which is an IllegalStateException. The call must
-            // fail with it, and the application's failure is attached.
-            if (!(failure instanceof Detour || failure instanceof IncompleteRuntimeException)) {
-                incomplete.addSuppressed(failure);
+        } catch (IllegalStateException notSetUp) {
+            // The set-up has thrown a SetupException. If it was put off until the first attempt had failed, that
+            // failure is attached.
+            if (!(failure instanceof Detour || failure instanceof SetupException)) {
+                notSetUp.addSuppressed(failure);
             }
-            throw incomplete;
+            throw notSetUp;
         } catch (VirtualMachineError outOfSpace) {
             // No run can be created, so release the admissions here, and let the caller rethrow the failure.
             if (callWay != null && tickets != null) {

@@ -11,6 +11,11 @@ interface GuardTarget {
     /** Returns the location for reports, without resolving the target. */
     Site site();
 
+    /** Returns false if resolving the target is certain to fail. Unlike that, it loads no class of the runtime. */
+    default boolean isReadable() {
+        return true;
+    }
+
     /** A method that has been looked up already. */
     record Found(Guarded find) implements GuardTarget {
         @Override
@@ -19,11 +24,26 @@ interface GuardTarget {
         }
     }
 
-    /** A method of the class behind a lookup. */
-    record Named(MethodHandles.Lookup lookup, String name, String descriptor) implements GuardTarget {
+    /**
+     * A method of the class behind a lookup.
+     *
+     * @param isWrapper whether calls come from a woven wrapper with slots, which keeps the positions of buffers itself
+     */
+    record Named(MethodHandles.Lookup lookup, String name, String descriptor, boolean isWrapper)
+            implements GuardTarget {
         @Override
         public Guarded find() {
-            return GuardedMethod.find(lookup, name, descriptor);
+            GuardedMethod found = GuardedMethod.find(lookup, name, descriptor);
+            return isWrapper ? found.inWrapper() : found;
+        }
+
+        @Override
+        public boolean isReadable() {
+            try {
+                return lookup.lookupClass().getDeclaredMethods().length > 0;
+            } catch (LinkageError absentType) {
+                return false;
+            }
         }
 
         @Override

@@ -57,11 +57,6 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return arguments;
     }
 
-    /** Returns whether the body can be called on its own, with arguments that differ from the caller's. */
-    default boolean hasBody() {
-        return true;
-    }
-
     /**
      * Returns a variant of this target that treats a {@linkplain #deferred deferred} result as a plain value, for
      * callers that must run the body at once.
@@ -78,11 +73,13 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return null;
     }
 
-    /**
-     * Returns whether the method has an argument that {@linkplain dev.reknit.runtime.input.ReadOnce can be read only
-     * once}.
-     */
-    default boolean readsOnce() {
+    /** Returns whether the position of an argument, such as a stream, must be recorded before the first attempt. */
+    default boolean hasRewindableParameter() {
+        return false;
+    }
+
+    /** Returns whether only a {@link Run} can record those positions, so that it must precede the first attempt. */
+    default boolean needsRunForPositions() {
         return false;
     }
 
@@ -212,6 +209,11 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         /** Returns whether the application's code receives the failure. */
         public boolean receivesFailure() {
             return !(body instanceof FallbackMethods.WithoutFailure);
+        }
+
+        /** Returns whether the application's code receives the arguments of the call. */
+        public boolean receivesArguments() {
+            return !(body instanceof FallbackMethods.WithoutArguments);
         }
     }
 }

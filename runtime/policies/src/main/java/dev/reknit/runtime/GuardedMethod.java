@@ -65,8 +65,8 @@ public final class GuardedMethod implements Guarded {
     private final Site site;
     private final int keyParameter;
     private final Declared declared;
-    /** Whether a parameter has a type that can be read only once, such as a stream. */
-    private final boolean readsOnce;
+    /** Whether a parameter has a position to restore, as a stream or a buffer has. */
+    private final boolean hasRewindableParameter;
 
     /** Whether the method is guarded as blocking code although it returns a future; see {@link #blocking()}. */
     private final boolean blocking;
@@ -81,8 +81,16 @@ public final class GuardedMethod implements Guarded {
     /** Whether the body has lambdas; null until it is needed. A race only repeats the search. */
     private volatile @Nullable Boolean hasLambdas;
 
+    /** See {@link #inWrapper()}. */
+    private final boolean inWrapper;
+
     private GuardedMethod(
-            MethodHandles.Lookup lookup, Method method, @Nullable DeferredResult<?> deferred, boolean blocking) {
+            MethodHandles.Lookup lookup,
+            Method method,
+            @Nullable DeferredResult<?> deferred,
+            boolean blocking,
+            boolean inWrapper) {
+        this.inWrapper = inWrapper;
         this.blocking = blocking;
         this.lookup = lookup;
         this.method = method;
@@ -96,7 +104,8 @@ public final class GuardedMethod implements Guarded {
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
         }
         // The first test keeps ReadOnce from being loaded for a method without parameters.
-        this.readsOnce = method.getParameterCount() > 0 && ReadOnce.isAnyReadOnce(method.getParameterTypes());
+        this.hasRewindableParameter = method.getParameterCount() > 0
+                && ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsBuffers= */ true);
     }
 
     /**
@@ -120,7 +129,8 @@ public final class GuardedMethod implements Guarded {
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
-        return new GuardedMethod(lookup, found, DeferredResults.of(found), /* blocking= */ false);
+        return new GuardedMethod(
+                lookup, found, DeferredResults.of(found), /* blocking= */ false, /* inWrapper= */ false);
     }
 
     private static @Nullable Method findExact(Method[] methods, String name, String descriptor) {
@@ -221,7 +231,7 @@ public final class GuardedMethod implements Guarded {
      */
     GuardedMethod blocking() {
         return deferred == null && returnsLater()
-                ? new GuardedMethod(lookup, method, /* deferred= */ null, /* blocking= */ true)
+                ? new GuardedMethod(lookup, method, /* deferred= */ null, /* blocking= */ true, inWrapper)
                 : this;
     }
 
@@ -246,7 +256,7 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public Guarded atOnce() {
-        return deferred == null ? this : new GuardedMethod(lookup, method, /* deferred= */ null, blocking);
+        return deferred == null ? this : new GuardedMethod(lookup, method, /* deferred= */ null, blocking, inWrapper);
     }
 
     @Override
@@ -282,8 +292,21 @@ public final class GuardedMethod implements Guarded {
     }
 
     @Override
-    public boolean readsOnce() {
-        return readsOnce;
+    public boolean hasRewindableParameter() {
+        return hasRewindableParameter;
+    }
+
+    @Override
+    public boolean needsRunForPositions() {
+        return hasRewindableParameter
+                && ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsBuffers= */ !inWrapper);
+    }
+
+    /** Returns a variant for a wrapper that {@linkplain Gate#position keeps the positions} of buffers. */
+    GuardedMethod inWrapper() {
+        return hasRewindableParameter
+                ? new GuardedMethod(lookup, method, deferred, blocking, /* inWrapper= */ true)
+                : this;
     }
 
     /**
@@ -347,7 +370,6 @@ public final class GuardedMethod implements Guarded {
      * Returns whether the body can be called on its own. It cannot if the class was woven after loading, or by another
      * engine.
      */
-    @Override
     public boolean hasBody() {
         try {
             return body() != null;

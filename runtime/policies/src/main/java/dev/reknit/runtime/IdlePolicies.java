@@ -22,7 +22,7 @@ import java.util.List;
 /**
  * Reports policies that can never act, in the cases that the weaver cannot detect: where the configuration is the
  * cause, or the policy is in a {@link Guard}. For a woven method, it omits the problems that the annotations have as
- * written, since the weaver has reported these. The exception is an unused key, which the weaver does not check.
+ * written, since the weaver has reported these. The exception is an unused key, which settings may put to use.
  */
 final class IdlePolicies {
     private IdlePolicies() {}
@@ -38,15 +38,13 @@ final class IdlePolicies {
         }
         boolean isCheckedByWeaver = method instanceof GuardedMethod;
         if (isCheckedByWeaver && hasUnusedKey(method, inForce)) {
-            environment
-                    .configuration()
-                    .withoutEffect(
-                            method.site(),
-                            settings,
-                            new Found(
-                                    "Key",
-                                    "parameter",
-                                    "is used by no policy, so calls with different keys share their limits and locks; set scope = KEY, or remove @Key"));
+            String reason = "is used by no policy, so calls with different keys share their limits and locks;"
+                    + " set scope = KEY, or remove @Key";
+            // Settings may remove a scope on purpose. They may also add one, so only now is its lack certain.
+            if (ignoresKey(scopedAsWritten(method))) {
+                throw new IllegalArgumentException("@Key on " + method.site() + " " + reason);
+            }
+            environment.configuration().withoutEffect(method.site(), settings, new Found("Key", "parameter", reason));
         }
         if (isCheckedByWeaver && !settings.isUsed()) {
             return; // The annotations are in force as written.
@@ -69,6 +67,19 @@ final class IdlePolicies {
     /** Returns whether a method has a key that nothing uses. A workflow uses its key to identify its run. */
     private static boolean hasUnusedKey(Guarded method, List<Annotation> inForce) {
         return method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce);
+    }
+
+    /** Returns the annotations that could use a key, including those that settings disable. */
+    private static List<Annotation> scopedAsWritten(Guarded method) {
+        List<Annotation> written = new ArrayList<>();
+        for (Class<? extends Annotation> each :
+                List.of(CircuitBreaker.class, RateLimit.class, Bulkhead.class, Locked.class)) {
+            Annotation own = method.annotation(each);
+            if (own != null) {
+                written.add(own);
+            }
+        }
+        return written;
     }
 
     /**

@@ -14,7 +14,6 @@ import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.UnreachedDurations;
-import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.ResilientParts;
@@ -340,8 +339,8 @@ final class PlanBuilder {
     // ---- reports of policies without effect
 
     /**
-     * Reports a policy that was woven but whose annotation a tool has removed from the class. Throws if
-     * {@link BackedUp} is present, but its module is not.
+     * Throws if a policy was woven but a tool has removed its annotation from the class, or if {@link BackedUp} is
+     * present but its module is not.
      */
     private void checkWovenAnnotations(List<PolicyFactory<?>> factories) {
         List<String> found = annotatedPolicies(factories);
@@ -355,12 +354,10 @@ final class PlanBuilder {
         }
         if (!missing.isEmpty() || (found.isEmpty() && method.isWoven() && !declaresIdempotency())) {
             String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
-            environment.publish(new Event.PlanFailed(
-                    method.site(),
-                    new IllegalStateException(
-                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
-                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
-                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
+            throw new IllegalStateException(
+                    what + " was woven around the method, but a shrinker or obfuscator has removed the"
+                            + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
+                            + " RuntimeVisibleAnnotations,AnnotationDefault)");
         }
     }
 

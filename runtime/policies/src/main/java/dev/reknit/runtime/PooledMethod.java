@@ -281,11 +281,6 @@ public final class PooledMethod implements Guarded {
     }
 
     @Override
-    public boolean hasBody() {
-        return false;
-    }
-
-    @Override
     public Invoker body() {
         throw onlyForMethods("a body");
     }

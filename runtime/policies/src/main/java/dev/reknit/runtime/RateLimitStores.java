@@ -1,9 +1,9 @@
 package dev.reknit.runtime;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Redaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +116,7 @@ public final class RateLimitStores {
         if (failure != null) {
             retryAtNanos.set(environment.clock().nanoTime() + RETRY_INTERVAL.toNanos());
             if (!down.getAndSet(true)) {
-                environment.publish(RuntimeCode.RATE_LIMIT_STORE_DOWN.with(Redaction.of(failure.toString())));
+                environment.publish(RuntimeCode.RATE_LIMIT_STORE_DOWN.with(Fields.describe(failure)));
             }
         } else if (down.compareAndSet(true, false)) {
             environment.publish(RuntimeCode.RATE_LIMIT_STORE_RECOVERED.with());

@@ -5,12 +5,14 @@ import dev.reknit.RateLimitException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.IntegratedCall;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Run {
     private final Way way;
     private final @Nullable Object self;
-    private @Nullable Object[] arguments;
+    private final @Nullable Object[] arguments;
 
     /** Decides on the next step of the call. */
     private final LayerChain layers;
@@ -118,7 +120,8 @@ public final class Run {
     /**
      * Creates the layers for a call that has begun.
      *
-     * @param tickets the results of the admissions, by slot; null if the call has reached none
+     * @param tickets the results of the admissions, by slot, and then the {@linkplain Gate#position positions of
+     *     buffers}; null if the call has reached no admission
      * @param body the code of each attempt; null for the {@linkplain Guarded#body() method's own}
      * @param timedFor see {@link #timedFor()}
      */
@@ -144,6 +147,9 @@ public final class Run {
         this.repeats = new Repeats(this, way, beganOnFastPath);
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
+        if (tickets != null && tickets.length > way.slots() && method.hasRewindableParameter()) {
+            Objects.requireNonNull(attempts.inputs()).adoptPositions(tickets, way.slots());
+        }
     }
 
     // ---- the outcome, which each layer may replace
@@ -262,13 +268,14 @@ public final class Run {
         return layers.deadline().leftNanos() == 0;
     }
 
-    /** Returns whether an argument can be read only once, so that concurrent attempts would compete for its data. */
+    /** Returns whether an attempt consumes an argument, so that concurrent attempts would compete for its data. */
     public boolean readsOnce() {
-        return method().readsOnce();
+        Inputs inputs = attempts.inputs();
+        return inputs != null && !inputs.isEmpty();
     }
 
     /**
-     * Rewinds stream arguments to their positions before the first attempt.
+     * Rewinds the streams and buffers among the arguments to their positions before the first attempt.
      *
      * @return null on success; otherwise the reason why they cannot be rewound
      */
@@ -597,11 +604,6 @@ public final class Run {
     /** Returns the arguments. The array must not be modified. */
     public @Nullable Object[] arguments() {
         return arguments;
-    }
-
-    /** Replaces the arguments by ones that further attempts can use too. */
-    void replaceArguments(@Nullable Object[] repeatable) {
-        arguments = repeatable;
     }
 
     /** Returns the argument whose parameter is marked as the key; null if there is none. */

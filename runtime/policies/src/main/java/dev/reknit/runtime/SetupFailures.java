@@ -3,47 +3,47 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.internal.TransientErrors;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The failures to set up the policies of one method. There is no way to tell whether a cause is transient, so the setup
- * is always retried: immediately for the first few times, then once a second, so that a permanent failure does not slow
- * down every call. Thread-safe.
+ * Handles a failure to set up the policies of a method: the call throws. The only exception is a class that an agent
+ * has woven in a running program, whose methods worked before the agent was attached. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class SetupFailures {
-    private static final int IMMEDIATE_RETRIES = 8;
-    private static final long INTERVAL_NANOS = 1_000_000_000;
+public final class SetupFailures {
+    private static final Set<String> WOVEN_WHILE_RUNNING = ConcurrentHashMap.newKeySet();
 
-    private final Environment environment;
-    private volatile long count;
-    private volatile long lastNanos;
-    private volatile String reported = "";
+    private SetupFailures() {}
 
-    SetupFailures(Environment environment) {
-        this.environment = environment;
+    /** Records that an agent has woven a class, given by its binary name, in a running program. */
+    public static void tolerateIn(String className) {
+        WOVEN_WHILE_RUNNING.add(className);
     }
 
     /**
-     * Records a failure, and reports it unless it repeats an earlier failure. Throws the failure if the call must not
-     * run unguarded.
+     * Throws for a failed set-up, unless it is {@linkplain #tolerateIn tolerated}. Then it publishes the failure, and
+     * the method is to run as it did before.
      */
-    void add(Site site, Throwable failure) {
+    public static void throwUnlessTolerated(Site site, Throwable failure, Environment environment) {
         TransientErrors.throwIfCauseOf(failure);
         IncompleteRuntimeException.throwIfCauseOf(failure);
-        if (record(failure.toString())) {
-            environment.publish(new Event.PlanFailed(site, failure));
+        if (!WOVEN_WHILE_RUNNING.contains(site.owner().getName())) {
+            throw exception(site, failure);
         }
+        environment.publish(new Event.PlanFailed(site, failure));
     }
 
-    private synchronized boolean record(String text) {
-        count++;
-        lastNanos = environment.clock().nanoTime();
-        boolean isNew = !text.equals(reported);
-        reported = text;
-        return isNew;
-    }
-
-    boolean isRetryDue() {
-        return count <= IMMEDIATE_RETRIES || environment.clock().nanoTime() - lastNanos >= INTERVAL_NANOS;
+    /** Returns the exception for a failed set-up. */
+    public static SetupException exception(Site site, Throwable failure) {
+        // Reflection cannot read one method of a class without loading the types of all.
+        String remedy = failure instanceof NoClassDefFoundError
+                ? "; add that class to the class path, or move the methods that name it to another class"
+                : "";
+        return new SetupException(
+                site + " cannot run, since its policies cannot be set up: " + failure + remedy, failure);
     }
 }

@@ -152,12 +152,12 @@ public final class Way {
         List<Admission> admissions = plan.admissions();
         deferred = method == null || plan.isEmpty() ? null : method.deferred();
         unguarded = deferred == null ? null : new Way(type, method, environment, Plan.EMPTY, slots);
-        // The fast path cannot publish attempts, defer a call, call more admissions than it has slots, or prepare a
-        // read-once argument for another attempt.
+        // The fast path cannot publish attempts, defer a call, call more admissions than it has slots, or record the
+        // position of an argument for another attempt.
         detours = followed
                 || deferred != null
                 || admissions.size() > slots
-                || (method != null && method.readsOnce() && plan.callsAgain());
+                || (method != null && method.needsRunForPositions() && plan.callsAgain());
         quiet = !detours && admissions.isEmpty() && successes == null && firstAttempts == null;
         // The outermost slot also does the work of the variant, so that woven code needs no further calls.
         slot0 = detours ? Admission.DETOUR : withMarking(withCounting(slot(0, admissions)));
@@ -347,6 +347,10 @@ public final class Way {
         }
     }
 
+    int slots() {
+        return slots;
+    }
+
     /** Returns whether every call needs a {@link Run}, for instance because the woven code has too few slots. */
     boolean detours() {
         return detours;
@@ -435,7 +439,7 @@ public final class Way {
         List<Admission> admissions = plan.admissions();
         int parameter = method == null ? -1 : method.keyParameter();
         Object key = parameter < 0 ? null : arguments[parameter];
-        for (int i = Math.min(tickets.length, admissions.size()) - 1; i >= 0; i--) {
+        for (int i = Math.min(Math.min(tickets.length, slots), admissions.size()) - 1; i >= 0; i--) {
             long ticket = ownTicket(tickets[i]);
             // The three special tickets stand for no permit or other resource.
             boolean isHeld = ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.internal.TransientErrors;
@@ -19,20 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The resolved policy chains ({@link Way}s) of one method in one environment, by receiver class. Each is built on first
- * use. If that fails, a placeholder usually lets the method run unguarded until the set-up is retried.
+ * use. If that fails, the call {@linkplain SetupFailures throws}, and the next call tries again.
  *
  * <p>After a change of the configuration, {@link #renewed} returns a new cache, which replaces this one. Thread-safe.
  */
 final class WayCache {
-    /** The plan of a way whose set-up failed and will be retried. */
-    private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT);
-
     /** Finds the {@link #method} by reflection. */
     private final GuardTarget finder;
-
-    /** The failures to set up the policies; null until a setup has failed. */
-    @GuardedBy("this")
-    private @Nullable SetupFailures failures;
 
     /** The guarded method; empty until it has been resolved. */
     private volatile Optional<Guarded> method;
@@ -80,41 +73,16 @@ final class WayCache {
         return new WayCache(finder, Optional.empty(), environment, slots);
     }
 
-    /** Returns whether a way is only a placeholder for a way whose setup failed, and so must not be cached. */
-    static boolean isFailed(Way way) {
-        return way.plan() == FAILED;
-    }
-
-    /**
-     * Returns the way for a receiver class, which is null for a static method. Builds the way if it is missing, or if
-     * it is a placeholder whose set-up is due to be retried.
-     */
+    /** Returns the way for a receiver class, which is null for a static method. Builds the way if it is missing. */
     Way of(@Nullable Class<?> type) {
         Way known = type == null ? ofStatic : byClass.get(type);
-        boolean retriesSetup = known != null && isFailed(known) && failures().isRetryDue();
-        if (known != null && !retriesSetup) {
-            return known;
-        }
-        if (type == null) {
-            return buildStatic(known);
-        }
-        byClass.remove(type);
-        return byClass.get(type);
+        return known != null ? known : buildStatic();
     }
 
-    private synchronized SetupFailures failures() {
-        if (failures == null) {
-            failures = new SetupFailures(environment);
-        }
-        return failures;
-    }
-
-    /**
-     * Builds the way of a static method, unless another thread has already replaced the given missing or failed one.
-     */
-    private synchronized Way buildStatic(@Nullable Way replaced) {
+    /** Builds the way of a static method, unless another thread has already done so. */
+    private synchronized Way buildStatic() {
         Way known = ofStatic;
-        if (known == null || known == replaced) {
+        if (known == null) {
             StackReserve.require();
             known = build(null);
             ofStatic = known;
@@ -122,10 +90,7 @@ final class WayCache {
         return known;
     }
 
-    /**
-     * Builds and activates a way. On failure, returns a placeholder. Throws instead after a transient error, if the
-     * runtime is incomplete, or for a workflow or step, which must not run unguarded.
-     */
+    /** Builds and activates a way. */
     private Way build(@Nullable Class<?> type) {
         try {
             if (method.isEmpty()) {
@@ -143,13 +108,14 @@ final class WayCache {
                     PlanBuilder.context(guarded, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
-            // This rethrows a transient error, and that of an incomplete runtime.
-            failures().add(method.map(Guarded::site).orElse(finder.site()), failure);
+            Site site = method.map(Guarded::site).orElse(finder.site());
             if (method.isPresent() && PlanBuilder.isRecorded(method.get())) {
-                throw new IncompleteRuntimeException(
-                        finder.site() + " must not run unrecorded. Fix its policies: " + failure, failure);
+                TransientErrors.throwIfCauseOf(failure);
+                IncompleteRuntimeException.throwIfCauseOf(failure);
+                throw SetupFailures.exception(site, failure); // A workflow or step never runs unrecorded.
             }
-            return new Way(type, method.orElse(null), environment, FAILED, slots);
+            SetupFailures.throwUnlessTolerated(site, failure, environment);
+            return new Way(type, method.orElse(null), environment, Plan.EMPTY, slots);
         }
     }
 

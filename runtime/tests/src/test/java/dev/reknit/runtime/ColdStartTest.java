@@ -57,7 +57,7 @@ class ColdStartTest {
             circuitbreaker.PackedCounts circuitbreaker.StateChangePublisher
             circuitbreaker.Ticket circuitbreaker.Window config.SettingException
             circuitbreaker.BreakerFailures internal.AdmissionStack
-            internal.IncompleteRuntimeException internal.LazyBean internal.Unloading
+            internal.IncompleteRuntimeException internal.SetupException internal.LazyBean internal.Unloading
             metrics.BreakerMeters metrics.Counter
             metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
             retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy
@@ -95,6 +95,7 @@ class ColdStartTest {
             event.Slf4jListener$1 event.Slf4jListener$2 event.Slf4jListener$3 event.StructuredLine
             internal.AdmittedAttempt internal.AdmittedAttempt$Source internal.CallTimeLimit internal.UnfinishedWork
             internal.ContainerTransactions internal.Host internal.LoggedFailure internal.UnguardedFailure
+            internal.UrlSecrets
             repeat.AttemptMark$Binding repeat.CallMarks repeat.DoubtfulFailures repeat.MarkStack repeat.MarkStack$1
             retry.RetryDeadline retry.RetryLayer time.Frame time.Frame$Padded time.FrameTable
             time.Scheduler$Cancellable time.TimeoutWatchdog time.Watch ~RefusedCallException ~RetryAfter ~Verdict

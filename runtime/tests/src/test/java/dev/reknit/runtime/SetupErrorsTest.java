@@ -9,12 +9,9 @@ import dev.reknit.Fallback;
 import dev.reknit.FallbackHandler;
 import dev.reknit.Retry;
 import dev.reknit.launcher.ChildJvm;
-import dev.reknit.runtime.event.Event;
-import dev.reknit.testkit.RecordedEvents;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.testkit.ReknitTest;
-import dev.reknit.testkit.VirtualTime;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A transient error while policies are set up leaves nothing disabled. */
+/** An error while policies are set up fails that call, reaches no policy, and leaves nothing disabled. */
 class SetupErrorsTest {
     /** Runs when the fallback handler is constructed, so that a test can make the set-up fail. */
     private static final ThreadLocal<Runnable> SETUP = ThreadLocal.withInitial(() -> () -> {});
@@ -47,6 +44,17 @@ class SetupErrorsTest {
         String fetch() {
             attempts++;
             throw new IllegalStateException("down");
+        }
+
+        @Retry(jitter = 0)
+        @Fallback(fallbackMethod = "instead")
+        String outer() {
+            attempts++;
+            return admitted();
+        }
+
+        String instead() {
+            return "fallback";
         }
 
         @Bulkhead
@@ -105,41 +113,50 @@ class SetupErrorsTest {
                 .start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("StackOverflowError after 0", "IllegalStateException after 3")
-                .doesNotContain("NoClassDefFoundError", "PLAN_FAILED");
+                .doesNotContain("NoClassDefFoundError", "cannot be set up");
     }
 
     @Test
     @ReknitTest
-    void outOfMemory_affectsOnlyThatCall(RecordedEvents events) {
+    void outOfMemory_affectsOnlyThatCall() {
         SETUP.set(() -> {
             throw new OutOfMemoryError("simulated");
         });
         assertThatThrownBy(new Service()::fetch).hasMessageMatching("simulated|down");
         recover();
         assertThat(new Service().fetch()).isEqualTo("fallback");
-        assertThat(events.of(Event.PlanFailed.class)).isEmpty();
     }
 
     @Test
     @ReknitTest
-    void longOutage_isReportedOnce_retriedRarely_andEnds(RecordedEvents events, VirtualTime time) {
-        AtomicInteger setups = failFirst(Integer.MAX_VALUE);
-        for (int i = 0; i < 100; i++) {
-            assertThatThrownBy(new Service()::fetch).hasMessage("down");
+    void longOutage_failsEachCallBeforeItsBody_andEnds() {
+        Service service = new Service();
+        failFirst(Integer.MAX_VALUE);
+        for (int i = 0; i < 20; i++) {
+            assertThatThrownBy(service::fetch)
+                    .isInstanceOf(SetupException.class)
+                    .hasRootCauseMessage("not ready");
         }
-        assertThat(setups).hasValueLessThan(20);
-        assertThat(events.of(Event.PlanFailed.class)).hasSize(1);
+        assertThat(service.attempts).isZero();
         recover();
-        time.advance(Duration.ofSeconds(1));
-        assertThat(new Service().fetch()).isEqualTo("fallback");
+        assertThat(service.fetch()).isEqualTo("fallback");
+        assertThat(service.attempts).isEqualTo(2);
     }
 
     @Test
-    void failedSetup_isNotCachedByTheGate() {
-        failFirst(Integer.MAX_VALUE);
-        assertThatThrownBy(Service::admitted).hasMessage("down");
-        recover();
+    void setupFailsOnce_failureReachesNoFallback_andIsNotCached() {
+        failFirst(1);
+        assertThatThrownBy(Service::admitted).isInstanceOf(SetupException.class);
         assertThat(Service.admitted()).isEqualTo("fallback");
+    }
+
+    @Test
+    @ReknitTest
+    void setupOfAnInnerCallFails_isNeitherRetriedNorReplaced() {
+        Service service = new Service();
+        failFirst(Integer.MAX_VALUE);
+        assertThatThrownBy(service::outer).isInstanceOf(SetupException.class);
+        assertThat(service.attempts).isEqualTo(1);
     }
 
     @Test

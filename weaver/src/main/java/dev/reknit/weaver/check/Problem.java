@@ -40,7 +40,7 @@ public record Problem(
 
     /** How bad a problem is. */
     public enum Severity {
-        /** The member is not woven; a build fails. */
+        /** A build fails. Under the agent, an annotated method throws when it is called. */
         ERROR,
         /** The member is woven. */
         WARNING
@@ -54,21 +54,6 @@ public record Problem(
     /** Creates an error about a class-level annotation as a whole. */
     public static Problem ofClass(String className, String annotation, String message) {
         return new Problem(Severity.ERROR, className, "", annotation, null, null, message);
-    }
-
-    /** Downgrades an error to a "not applied" warning, for an inherited or composed annotation that is dropped. */
-    public Problem asWarning() {
-        return severity == Severity.WARNING
-                ? this
-                : new Problem(
-                        Severity.WARNING,
-                        className,
-                        member,
-                        attribute,
-                        found,
-                        allowed,
-                        "not applied: " + message,
-                        WeaveCode.ANNOTATION_NOT_APPLIED);
     }
 
     /** Returns a copy that names the rule which added the annotation. */

@@ -99,4 +99,9 @@ public record Subject(
     public Types types() {
         return new Types(index);
     }
+
+    /** Returns whether the Spring Boot starter is on the class path. */
+    public boolean hasStarter() {
+        return index.find("dev/reknit/spring/ReknitAutoConfiguration").isPresent();
+    }
 }

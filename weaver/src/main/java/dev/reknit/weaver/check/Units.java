@@ -1,6 +1,5 @@
 package dev.reknit.weaver.check;
 
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
@@ -9,20 +8,21 @@ public final class Units {
     private Units() {}
 
     /**
-     * Warns if a unit is set but none of the amounts that use it is set, because the unit then silently rescales their
-     * default values.
+     * Rejects a unit that is set without any of its amounts, because it would silently rescale the default of the
+     * first. A default of 1 is no such mistake: it stands for one of the unit.
      */
-    public static void warn(Subject subject, Problems problems, String unit, List<String> amounts) {
+    public static void check(Subject subject, Problems problems, String unit, List<String> amounts) {
         AnnotationValues values = subject.annotation();
-        if (values.isWritten(unit) && !isAnyWritten(values, amounts)) {
-            String amount = amounts.get(0);
-            problems.warning(
-                    WeaveCode.ATTRIBUTE_UNIT_WITHOUT_VALUE,
-                    subject,
-                    unit,
-                    values.value(unit),
-                    "is the unit of the default " + amount + " = " + values.value(amount) + "; write " + amount
-                            + " as well");
+        if (!values.isWritten(unit) || values.isDefault(unit) || isAnyWritten(values, amounts)) {
+            return;
+        }
+        String amount = amounts.get(0);
+        String message = "is the unit of the default " + amount + " = " + values.value(amount) + "; write " + amount
+                + " as well";
+        if (values.number(amount) > 1) {
+            problems.error(subject, unit, values.value(unit), null, message);
+        } else if (values.number(amount) == 0) {
+            problems.warning(subject, unit, values.value(unit), message);
         }
     }
 

@@ -20,8 +20,8 @@ public final class LoadedRefusals {
     /**
      * Returns the feasible part of a plan, with an error for everything else.
      *
-     * @param inUse whether the application may already be using the class; if not, methods whose changes could not be
-     *     saved are rewritten to throw
+     * @param inUse whether the application may already be using the class; if not, annotated methods whose policies
+     *     are impossible are rewritten to throw
      */
     public static ClassPlan possible(ClassPlan requested, boolean inUse, ClassIndex index) {
         ClassPlan plan = requested.durable() == null
@@ -43,6 +43,9 @@ public final class LoadedRefusals {
                 problems.add(problem);
                 if (each.isRecorded()) { // A workflow or step must not run without being recorded.
                     throwing.add(Durability.refused(plan.type(), each.method(), problem.line()));
+                } else if (each.isAnnotated()
+                        && plan.refusal(each.method().name(), each.method().descriptor()) == null) {
+                    throwing.add(ClassPlan.RefusedMethod.withoutPolicies(plan.type(), each.method(), problem.line()));
                 }
             }
         }

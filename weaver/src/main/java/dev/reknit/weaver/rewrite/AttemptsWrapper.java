@@ -3,7 +3,10 @@ package dev.reknit.weaver.rewrite;
 import dev.reknit.runtime.Admission;
 import dev.reknit.weaver.select.MethodPlan;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -16,7 +19,8 @@ import net.bytebuddy.jar.asm.Type;
  * <p>An <i>admission</i> is the fast path of a policy that must see every call, such as a circuit breaker. It has a
  * numbered <i>slot</i> in the policy chain ({@code Way}), and gives each call a <i>ticket</i> of type long. The
  * generated code enters the admissions, calls the next tier ({@code inner}), and leaves them. Only a call that cannot
- * end on this path gets a {@code Run}, which decides on further attempts.
+ * end on this path gets a {@code Run}, which decides on further attempts. The position of each buffer among the
+ * arguments is kept in a long too, and passed after the tickets.
  */
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
@@ -30,12 +34,17 @@ final class AttemptsWrapper {
     private static final String STAGE_FAILED =
             "(" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;" + SELF_AND_ARGUMENTS + ")Ljava/lang/Object;";
 
+    /** Matches {@link java.nio.Buffer} and its subclasses, of which no other package can declare any. */
+    private static final Pattern BUFFER = Pattern.compile("Ljava/nio/\\w*Buffer;");
+
     private final Emitter emit;
     private final MethodVisitor code;
     private final String owner;
     private final Constant gate;
     /** The local variables that hold the ticket of each admission, outermost first. */
     private final int[] tickets;
+    /** The local variables that hold the positions of the buffers, by the index of their parameters. */
+    private final Map<Integer, Integer> positions = new LinkedHashMap<>();
     /** The local variable that holds the resolved policy chain. */
     private final int way;
 
@@ -58,6 +67,13 @@ final class AttemptsWrapper {
         for (int i = 0; i < slots; i++) {
             tickets[i] = emit.local(2);
             chainAndTickets.add(Opcodes.LONG);
+        }
+        Type[] parameters = method.method().parameters();
+        for (int i = 0; i < parameters.length && slots > 0; i++) {
+            if (BUFFER.matcher(parameters[i].getDescriptor()).matches()) {
+                positions.put(i, emit.local(2));
+                chainAndTickets.add(Opcodes.LONG);
+            }
         }
     }
 
@@ -192,6 +208,11 @@ final class AttemptsWrapper {
             code.visitLdcInsn(Admission.NOT_ENTERED);
             code.visitVarInsn(Opcodes.LSTORE, ticket);
         }
+        for (Map.Entry<Integer, Integer> each : positions.entrySet()) {
+            emit.loadBoxedParameter(each.getKey());
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "position", "(Ljava/nio/Buffer;)J", false);
+            code.visitVarInsn(Opcodes.LSTORE, each.getValue());
+        }
     }
 
     /** Generates the start of a call: enters each admission and stores its ticket. */
@@ -302,7 +323,7 @@ final class AttemptsWrapper {
         code.visitFieldInsn(Opcodes.GETFIELD, Names.WAY, "slot" + slot, "L" + Names.ADMISSION + ";");
     }
 
-    /** Loads the policy chain and an array of the tickets, or two nulls if there are no slots. */
+    /** Loads the policy chain and an array of the tickets and positions, or two nulls if there are no slots. */
     private void loadChainAndTickets() {
         if (tickets.length == 0) {
             code.visitInsn(Opcodes.ACONST_NULL);
@@ -310,12 +331,17 @@ final class AttemptsWrapper {
             return;
         }
         code.visitVarInsn(Opcodes.ALOAD, way);
-        Emitter.pushInt(code, tickets.length);
+        List<Integer> locals = new ArrayList<>();
+        for (int ticket : tickets) {
+            locals.add(ticket);
+        }
+        locals.addAll(positions.values());
+        Emitter.pushInt(code, locals.size());
         code.visitIntInsn(Opcodes.NEWARRAY, Opcodes.T_LONG);
-        for (int slot = 0; slot < tickets.length; slot++) {
+        for (int i = 0; i < locals.size(); i++) {
             code.visitInsn(Opcodes.DUP);
-            Emitter.pushInt(code, slot);
-            code.visitVarInsn(Opcodes.LLOAD, tickets[slot]);
+            Emitter.pushInt(code, i);
+            code.visitVarInsn(Opcodes.LLOAD, locals.get(i));
             code.visitInsn(Opcodes.LASTORE);
         }
     }

@@ -153,13 +153,17 @@ final class Emitter {
             code.visitInsn(Opcodes.ACONST_NULL);
             return;
         }
-        int key = method.keys().get(0);
+        loadBoxedParameter(method.keys().get(0));
+    }
+
+    /** Loads a parameter, boxed if it is a primitive. */
+    void loadBoxedParameter(int index) {
         int local = method.isStatic() ? 0 : 1;
-        for (int i = 0; i < key; i++) {
+        for (int i = 0; i < index; i++) {
             local += parameters[i].getSize();
         }
-        code.visitVarInsn(parameters[key].getOpcode(Opcodes.ILOAD), local);
-        box(parameters[key]);
+        code.visitVarInsn(parameters[index].getOpcode(Opcodes.ILOAD), local);
+        box(parameters[index]);
     }
 
     /** Whether any parameter has a reference type. */

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems what is wrong with its annotations
  * @param rules the locations of the rules that selected a method
  * @param durable the class's {@code @Checkpointed} annotation; null if it is not durable
- * @param refused the methods that are rewritten to throw, because their changes would not be saved as their annotations
- *     promise
+ * @param refused the methods that are rewritten to throw, because they would not run as their annotations promise
  * @param replicas the class's {@code @Redundant} annotation; null if its objects have no replicas
  * @param journal the journal mode; null if the class is not durable
  */
@@ -59,8 +58,16 @@ public record ClassPlan(
      * A method that is rewritten to throw.
      *
      * @param why the exception's message
+     * @param protectsData whether the method would otherwise acknowledge changes that are not saved
      */
-    public record RefusedMethod(MethodModel method, String why) {}
+    public record RefusedMethod(MethodModel method, String why, boolean protectsData) {
+        /** Returns the entry for a method whose policies cannot be applied. The reason ends with the fix. */
+        public static RefusedMethod withoutPolicies(ClassModel type, MethodModel method, String reason) {
+            String why = type.binaryName() + "." + method.display()
+                    + " was not called, since its policies cannot be applied: " + reason;
+            return new RefusedMethod(method, why, /* protectsData= */ false);
+        }
+    }
 
     /** A field with {@link dev.reknit.Redundant}. */
     public record FieldPlan(FieldModel field, Applied applied) {}
@@ -104,6 +111,13 @@ public record ClassPlan(
         List<Problem> all = new ArrayList<>(problems);
         all.addAll(more);
         return new ClassPlan(type, methods, fields, all, rules, durable, refused, replicas, journal);
+    }
+
+    /** Returns a copy in which a method throws only to protect data. */
+    public ClassPlan refusingOnlyForData() {
+        List<RefusedMethod> rest =
+                refused.stream().filter(RefusedMethod::protectsData).toList();
+        return new ClassPlan(type, methods, fields, problems, rules, durable, rest, replicas, journal);
     }
 
     /** Returns a copy without replicas, and with the errors that explain why. */

@@ -29,6 +29,9 @@ public final class Configured {
     /** Nothing is configured. */
     public static final Configured NONE = new Configured(List.of());
 
+    /** The settings are not known, as under the agent. */
+    public static final Configured UNKNOWN = new Configured(List.of());
+
     private static final Policies POLICIES = Policies.of(Stream.concat(
                     Stream.of(PolicyAnnotation.values())
                             .filter(each -> each.tier() != PolicyAnnotation.Tier.STATE && each.isConfigurable())
@@ -111,7 +114,7 @@ public final class Configured {
 
     /** Returns the problems of a class that depend on the configuration. */
     List<Problem> check(ClassPlan plan, ClassIndex index) {
-        List<Problem> found = new ArrayList<>(UnusedKeys.warnings(plan, this, index));
+        List<Problem> found = new ArrayList<>(UnusedKeys.problems(plan, this, index));
         if (settings.isEmpty()) {
             return found;
         }

@@ -99,7 +99,8 @@ public final class Durability {
                 refused.add(new ClassPlan.RefusedMethod(
                         each,
                         type.binaryName() + " was not constructed, since its state would not be recovered: "
-                                + String.join("; ", durabilityErrors)));
+                                + String.join("; ", durabilityErrors),
+                        /* protectsData= */ true));
             }
         }
         return new ClassPlan(
@@ -131,6 +132,7 @@ public final class Durability {
         return new ClassPlan.RefusedMethod(
                 method,
                 type.binaryName() + "." + method.display() + " was not called, since its changes would not be saved: "
-                        + why);
+                        + why,
+                /* protectsData= */ true);
     }
 }

@@ -2,18 +2,20 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the mutating methods that a durable class inherits from non-durable superclasses; their calls would go
- * undetected. A class annotation covers only the methods declared in that class and its subclasses.
+ * Finds the methods that a class inherits from superclasses without its annotation. A class annotation covers only the
+ * methods declared in that class and its subclasses.
  */
 final class InheritedChanges {
     private static final int NOT_COVERED = Opcodes.ACC_PRIVATE
@@ -24,27 +26,49 @@ final class InheritedChanges {
 
     private InheritedChanges() {}
 
-    /**
-     * Returns the names of the inherited mutating methods, qualified by class. The search stops at a superclass that
-     * cannot be read.
-     */
+    /** Returns the mutating methods that a durable class inherits, whose calls would go undetected. */
     static List<String> of(ClassModel type, String annotation, ClassIndex index) {
+        return find(
+                type,
+                index,
+                (owner, method) -> index.annotation(owner, annotation).isEmpty() && Changes.maybeMadeBy(owner, method));
+    }
+
+    /** Returns the inherited methods to which a call policy does not apply. */
+    static List<String> uncovered(ClassModel type, String annotation, ClassIndex index) {
+        return find(
+                type,
+                index,
+                (owner, method) -> owner != type
+                        && new Declarations(owner, index)
+                                .find(method, annotation)
+                                .isEmpty());
+    }
+
+    /**
+     * Returns the names of the selected methods that are not overridden, qualified by class. The search stops at a
+     * superclass that belongs to the JDK, or cannot be read.
+     */
+    private static List<String> find(ClassModel type, ClassIndex index, BiPredicate<ClassModel, MethodModel> selects) {
         List<String> found = new ArrayList<>();
         Set<String> overridden = new HashSet<>();
         Set<String> seen = new HashSet<>();
         for (ClassModel next = type; next != null && seen.add(next.name()); next = above(next, index)) {
-            boolean covered = index.annotation(next, annotation).isPresent();
             for (MethodModel each : next.methods()) {
                 boolean inherited = !each.isInitializer() && (each.access() & NOT_COVERED) == 0;
-                if (inherited
-                        && overridden.add(each.name() + each.descriptor())
-                        && !covered
-                        && Changes.maybeMadeBy(next, each)) {
+                // The bridge of an override hides the inherited method. One that only makes it public does not.
+                boolean hides = inherited || (each.has(Opcodes.ACC_BRIDGE) && isOverloaded(next, each));
+                if (hides && overridden.add(each.name() + each.descriptor()) && inherited && selects.test(next, each)) {
                     found.add(next.binaryName() + "." + each.display());
                 }
             }
         }
         return found;
+    }
+
+    private static boolean isOverloaded(ClassModel type, MethodModel bridge) {
+        return type.methods().stream()
+                .anyMatch(each -> each.name().equals(bridge.name()) && !each.has(Opcodes.ACC_BRIDGE));
     }
 
     private static @Nullable ClassModel above(ClassModel type, ClassIndex index) {

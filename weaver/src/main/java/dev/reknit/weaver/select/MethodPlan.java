@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param applied the annotations that take effect, outermost policy first
  * @param deferred whether its result is lazy, such as a publisher, and is guarded when it runs
- * @param readsOnce whether an argument can be read only once, and must be prepared for a retry
+ * @param readsOnce whether the position of an argument must be recorded for a retry
  * @param lockFree the alternates of an atomic method that need none of its locks
  */
 public record MethodPlan(
@@ -83,6 +83,13 @@ public record MethodPlan(
             slots = Math.max(slots, 1);
         }
         return Math.min(slots, Way.SLOTS);
+    }
+
+    /** Returns whether the code asks for a policy, rather than only rules, which select methods by pattern. */
+    public boolean isAnnotated() {
+        return applied.stream()
+                .anyMatch(each ->
+                        each.source() != Applied.Source.RULE && each.guard().tier() != PolicyAnnotation.Tier.QUALIFIER);
     }
 
     /**

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the annotations that apply to the methods and lambdas of a class, and their origins. Not thread-safe. */
 final class Origins {
-    private static final String RESILIENT = "@dev.reknit.preset.Resilient";
 
     private final ClassModel type;
     private final ClassIndex index;
@@ -70,6 +69,21 @@ final class Origins {
         return found == null ? null : applied(guard, found, /* isOnMethod= */ false);
     }
 
+    /** Returns a call policy that the class itself has, directly or by a composed annotation; null if it has none. */
+    @Nullable
+    Applied findOwnCallPolicy() {
+        for (PolicyAnnotation guard : PolicyAnnotation.values()) {
+            // On a class, @Redundant declares replicas.
+            boolean isCallPolicy =
+                    guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && guard != PolicyAnnotation.REDUNDANT;
+            Declarations.Found found = isCallPolicy ? declarations.onClass(guard.descriptor()) : null;
+            if (found != null && found.owner() == type) {
+                return applied(guard, found, /* isOnMethod= */ false);
+            }
+        }
+        return null;
+    }
+
     /** Returns the call policies that a lambda gets from its functional interface. It has no state to checkpoint. */
     List<Applied> findForLambda(ClassModel.Lambda lambda) {
         List<Applied> applied = new ArrayList<>();
@@ -95,7 +109,7 @@ final class Origins {
     /**
      * Describes the supertype or composed annotation that an annotation comes from; null if it is declared directly.
      * The forms are {@code a.Base}, {@code a.Base.run()} and {@code @a.Composed}; either of the first two may precede
-     * the third, with a space. {@link #isFromInterfaceOrComposed} parses them.
+     * the third, with a space.
      */
     private @Nullable String origin(Declarations.Found found, boolean isOnMethod) {
         StringBuilder origin = new StringBuilder();
@@ -109,24 +123,5 @@ final class Origins {
             origin.append(origin.length() == 0 ? "@" : " @").append(found.by());
         }
         return origin.length() == 0 ? null : origin.toString();
-    }
-
-    /**
-     * Whether an annotation comes from an interface, an abstract method or a composed annotation. The class's author
-     * may not know of it, and may be unable to fix its errors.
-     */
-    boolean isFromInterfaceOrComposed(Applied applied) {
-        String from = applied.inheritedFrom();
-        if (from != null && from.endsWith(RESILIENT)) {
-            // @Resilient does not count as composed: its policies are treated as if they were written in its place.
-            from = from.equals(RESILIENT) ? null : from.substring(0, from.indexOf(' ' + RESILIENT));
-        }
-        // An @ denotes a composed annotation, and a parenthesis denotes a method.
-        return from != null
-                && (from.indexOf('@') >= 0
-                        || from.indexOf('(') >= 0
-                        || index.find(from.replace('.', '/'))
-                                .filter(ClassModel::isInterface)
-                                .isPresent());
     }
 }

@@ -49,12 +49,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>It is <i>guarded</i>: woven with its policies.
- *   <li>It is <i>refused</i>: it has an error and must not run unguarded, so it is rewritten to throw.
- *   <li>It is left unchanged: it has no policy, cannot be woven, or has an error but may run unguarded.
+ *   <li>It is <i>refused</i>: it is annotated and has an error, so it is rewritten to throw.
+ *   <li>It is left unchanged: it has no policy, or only those of rules, which cannot be applied to it.
  * </ul>
  */
 public final class Selection {
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
+
+    /** The object's lock and the undo log belong to a thread, so they cannot span a suspension. */
+    private static final String CANNOT_SUSPEND = "a suspend function cannot keep its object locked while it is"
+            + " suspended; make the changes in a function that does not suspend";
 
     private final ClassModel type;
     private final ClassIndex index;
@@ -127,6 +131,7 @@ public final class Selection {
     }
 
     private void checkWholePlan(Configured configured) {
+        problems.addAll(UncoveredMethods.problems(type, index, origins));
         problems.addAll(StateGaps.warnings(plan(), index));
         problems.addAll(UndeclaredIdempotency.warnings(plan(), index, configured));
         problems.addAll(UnprefixedAttributes.warnings(plan(), index));
@@ -306,7 +311,15 @@ public final class Selection {
             problems.addAll(unapplied.ofOverriddenMethod(method));
         }
         if (method.isSuspend()) {
-            applied = withoutState(method, applied);
+            List<Problem> ofState = unapplied.ofMethod(method, statePolicies(applied), CANNOT_SUSPEND);
+            problems.addAll(ofState);
+            if (!errorLines(ofState).isEmpty()) {
+                refuse(method, applied, ofState);
+                return;
+            }
+            List<Applied> rest = new ArrayList<>(applied);
+            rest.removeAll(statePolicies(applied));
+            applied = PolicyLookup.withoutUnusedQualifiers(method, rest);
         }
         if (!applied.isEmpty()) {
             addIfWeavable(method, applied, ofRules);
@@ -326,65 +339,59 @@ public final class Selection {
         return found.hasErrors();
     }
 
-    /**
-     * Removes the state policies from a suspend function. The object's lock and the undo log belong to a thread, so
-     * they cannot span a suspension.
-     */
-    private List<Applied> withoutState(MethodModel method, List<Applied> applied) {
-        List<Applied> rest = new ArrayList<>();
-        for (Applied each : applied) {
-            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
-                problems.addAll(unapplied.ofMethod(
-                        method,
-                        List.of(each),
-                        "a suspend function cannot keep its object locked while it is suspended;"
-                                + " make the changes in a function that does not suspend"));
-            } else {
-                rest.add(each);
-            }
-        }
-        return PolicyLookup.withoutUnusedQualifiers(method, rest);
+    private static List<Applied> statePolicies(List<Applied> applied) {
+        return applied.stream()
+                .filter(each -> each.guard().tier() == PolicyAnnotation.Tier.STATE)
+                .toList();
     }
 
     /** Adds a method if it can be woven at all; otherwise reports its policies as inapplicable. */
     private void addIfWeavable(MethodModel method, List<Applied> applied, Problems ofRules) {
         Optional<String> reason = Refusals.reason(type, method, index);
         if (reason.isPresent()) {
-            problems.addAll(unapplied.ofMethod(method, applied, reason.get()));
+            List<Problem> found = unapplied.ofMethod(method, applied, reason.get());
+            problems.addAll(found);
+            if (!errorLines(found).isEmpty()) {
+                refuse(method, applied, found);
+            }
         } else {
             addMethod(method, applied, ofRules);
         }
     }
 
     /**
-     * Validates the policies of a method, and guards it, refuses it or leaves it unchanged. An error in an annotation
-     * from an interface, abstract method or composed annotation is only a warning, since the class's author may be
-     * unable to fix it. That annotation is dropped, and the other policies still apply.
+     * Validates the policies of a method, and guards or refuses it.
      *
      * @param ofRules the problems that arose when the weaving rules were merged with the annotations
      */
     private void addMethod(MethodModel method, List<Applied> applied, Problems ofRules) {
         List<Problem> ofMethod = new ArrayList<>(ofRules.all());
         boolean canGuard = !ofRules.hasErrors();
-        List<Applied> valid = new ArrayList<>();
         for (Applied each : applied) {
             // No further problem is added for this case: validate() reports a missing @Checkpointed on the class, and
             // selectDurability() has reported an invalid one.
             boolean lacksDurableClass = each.guard() == PolicyAnnotation.JOURNALED && durable == null;
-            boolean isValid = validate(method, each, ofMethod);
-            if (isValid && !lacksDurableClass) {
-                valid.add(each);
-            } else if (!origins.isFromInterfaceOrComposed(each)) {
-                canGuard = false;
-            }
+            canGuard &= validate(method, each, ofMethod) && !lacksDurableClass;
         }
         problems.addAll(ofMethod);
-        List<Applied> active = PolicyLookup.withoutUnusedQualifiers(method, valid);
-        if (canGuard && !active.isEmpty()) {
-            warnOfCallerLookups(method, active.get(0));
-            methods.add(planMethod(method, active));
-        } else if (!canGuard && mustNotRunUnguarded(new MethodPlan(method, applied)) && PolicyLookup.hasBody(method)) {
+        if (canGuard) {
+            warnOfCallerLookups(method, applied.get(0));
+            methods.add(planMethod(method, applied));
+        } else {
+            refuse(method, applied, ofMethod);
+        }
+    }
+
+    /** Makes a method with errors throw, unless its code asks for no policy. */
+    private void refuse(MethodModel method, List<Applied> applied, List<Problem> ofMethod) {
+        MethodPlan plan = new MethodPlan(method, applied);
+        if (!PolicyLookup.hasBody(method)) {
+            return;
+        }
+        if (promisesDurabilityOrAtomicity(plan) || plan.isRecorded()) {
             refused.add(Durability.refused(type, method, reasonForRefusal(ofMethod)));
+        } else if (plan.isAnnotated()) {
+            refused.add(ClassPlan.RefusedMethod.withoutPolicies(type, method, reasonForRefusal(ofMethod)));
         }
     }
 
@@ -398,14 +405,9 @@ public final class Selection {
             journal = checkReplay(journal, subject, found);
         }
         for (Problem each : found.all()) {
-            Problem reported = origins.isFromInterfaceOrComposed(applied) ? each.asWarning() : each;
-            ofMethod.add(applied.withRule(reported));
+            ofMethod.add(applied.withRule(each));
         }
         return !found.hasErrors();
-    }
-
-    private static boolean mustNotRunUnguarded(MethodPlan method) {
-        return promisesDurabilityOrAtomicity(method) || method.isRecorded();
     }
 
     private static boolean promisesDurabilityOrAtomicity(MethodPlan method) {
@@ -459,7 +461,7 @@ public final class Selection {
                 method,
                 active,
                 DeferredWork.isGuarded(method, index),
-                ReadOnceTypes.isAmongParameters(method, index),
+                ReadOnceTypes.hasRewindableParameter(method, index),
                 lockFreeAlternates(plan));
     }
 

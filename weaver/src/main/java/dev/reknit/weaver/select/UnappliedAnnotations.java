@@ -106,22 +106,26 @@ final class UnappliedAnnotations {
                     "implements " + interfaceName
                             + " by a lambda or method reference, which has no stable name to record; write a class");
         } else {
-            found.warning(
-                    WeaveCode.ANNOTATION_NOT_APPLIED,
+            found.error(
                     subject,
-                    "not applied: " + interfaceName + " asks for it, but is implemented by a reference to " + target
-                            + ", which others may call as well; write a lambda that calls it");
+                    "cannot be applied: " + interfaceName + " asks for it, but is implemented by a reference to "
+                            + target + ", which others may call as well; write a lambda that calls it");
         }
         return found.all();
     }
 
-    /** Returns a problem for each policy that cannot apply: an error if the method itself has it, else a warning. */
+    /**
+     * Returns an error for each policy that cannot apply to a method. A rule and the {@code @Checkpointed} of a class
+     * select whichever methods they can, so these get a warning.
+     */
     List<Problem> ofMethod(MethodModel method, List<Applied> applied, String reason) {
         List<Problem> problems = new ArrayList<>();
         for (Applied each : applied) {
             Problems found = new Problems();
             Subject subject = new Subject(type, method, null, each.values(), index);
-            if (each.source() == Applied.Source.METHOD && !origins.isFromInterfaceOrComposed(each)) {
+            boolean isOfDurableClass =
+                    each.source() == Applied.Source.CLASS && each.guard().tier() == PolicyAnnotation.Tier.STATE;
+            if (each.source() != Applied.Source.RULE && !isOfDurableClass) {
                 found.error(subject, reason);
             } else {
                 found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason);

@@ -16,7 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Finds {@link Key} parameters that no policy of their method uses. */
+/**
+ * Finds {@link Key} parameters that no policy of their method uses. Calls with different keys would share a limit, so
+ * that is an error, unless settings that the weaver cannot see may supply the scope. The set-up of the policies then
+ * decides.
+ */
 final class UnusedKeys {
     private static final Set<PolicyAnnotation> SCOPED = Set.of(
             PolicyAnnotation.CIRCUIT_BREAKER,
@@ -24,9 +28,12 @@ final class UnusedKeys {
             PolicyAnnotation.BULKHEAD,
             PolicyAnnotation.LOCKED);
 
+    private static final String UNUSED = "is used by no policy, so calls with different keys share their limits and"
+            + " locks; write scope = KEY in @RateLimit, @Bulkhead, @CircuitBreaker or @Locked, or remove @Key";
+
     private UnusedKeys() {}
 
-    static List<Problem> warnings(ClassPlan plan, Configured configured, ClassIndex index) {
+    static List<Problem> problems(ClassPlan plan, Configured configured, ClassIndex index) {
         Problems problems = new Problems();
         ClassModel type = plan.type();
         for (MethodModel method : type.methods()) {
@@ -36,22 +43,31 @@ final class UnusedKeys {
                     && !method.has(Opcodes.ACC_ABSTRACT)
                     && isUnused(plan, method, configured, index)) {
                 AnnotationValues key = new AnnotationValues(Key.class, new AnnotationModel(Marks.KEY, Map.of()));
-                problems.warning(
-                        WeaveCode.ATTRIBUTE_INEFFECTIVE,
-                        new Subject(type, method, null, key, index),
-                        "is used by no policy, so calls with different keys share their limits and locks; write scope = KEY in @RateLimit, @Bulkhead, @CircuitBreaker or @Locked, or remove @Key");
+                Subject subject = new Subject(type, method, null, key, index);
+                // Spring has settings of its own. Without a limit or lock, a custom policy may use the key.
+                if (configured == Configured.UNKNOWN
+                        || subject.hasStarter()
+                        || scoped(plan, method).isEmpty()) {
+                    problems.warning(WeaveCode.ATTRIBUTE_INEFFECTIVE, subject, UNUSED);
+                } else {
+                    problems.error(subject, UNUSED);
+                }
             }
         }
         return problems.all();
     }
 
-    private static boolean isUnused(ClassPlan plan, MethodModel method, Configured configured, ClassIndex index) {
-        ClassModel type = plan.type();
-        List<Applied> scoped = plan.methods().stream()
+    private static List<Applied> scoped(ClassPlan plan, MethodModel method) {
+        return plan.methods().stream()
                 .filter(each -> each.method() == method)
                 .flatMap(each -> each.applied().stream())
                 .filter(each -> SCOPED.contains(each.guard()))
                 .toList();
+    }
+
+    private static boolean isUnused(ClassPlan plan, MethodModel method, Configured configured, ClassIndex index) {
+        ClassModel type = plan.type();
+        List<Applied> scoped = scoped(plan, method);
         if (method.annotation(PolicyAnnotation.WORKFLOW.descriptor()).isPresent()) {
             return false;
         }

@@ -69,8 +69,8 @@ class ConfiguredTest {
     void unusedKey_isReportedUnlessTheConfigurationUsesIt() throws IOException {
         assertThat(weave(Keyed.class).report().problems())
                 .allMatch(each -> each.line().contains("@Key"))
-                .map(Problem::member)
-                .containsExactly("limited(String)", "locked(String)", "bare(String)");
+                .map(each -> each.severity() + " " + each.member())
+                .containsExactly("ERROR limited(String)", "ERROR locked(String)", "WARNING bare(String)");
         assertThat(weave(Keyed.class, "reknit/defaults/RateLimit/scope=KEY")
                         .report()
                         .problems())

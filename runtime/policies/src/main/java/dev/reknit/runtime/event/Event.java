@@ -498,7 +498,8 @@ public sealed interface Event
     }
 
     /**
-     * The policies of a method could not be built, so the method runs unguarded.
+     * The policies of a method could not be applied, and the method runs unguarded. That happens only if an agent was
+     * attached to a running program, or AspectJ meets a method without a body. Otherwise the call throws.
      *
      * @param failure the cause
      */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.internal.UrlSecrets;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the named values of an event, in log order. */
@@ -13,8 +14,10 @@ public interface Fields {
         put(name, value);
     }
 
-    /** Returns the class and message of a failure on one line. */
+    /** Returns the class and message of a failure on one line, without the secrets of its URLs. */
     static String describe(@Nullable Throwable failure) {
-        return failure == null ? "none" : failure.toString().replace('\n', ' ').replace('\r', ' ');
+        return failure == null
+                ? "none"
+                : UrlSecrets.mask(failure.toString()).replace('\n', ' ').replace('\r', ' ');
     }
 }

@@ -38,7 +38,7 @@ public sealed interface InstanceEvent extends Event {
     }
 
     /**
-     * An instance disagreed with the majority.
+     * An instance disagreed with the majority. The answers may be secrets, so the fields and the text omit them.
      *
      * @param method the method that was called
      * @param instance the instance
@@ -57,8 +57,11 @@ public sealed interface InstanceEvent extends Event {
             to.put("at", site);
             to.put("method", method);
             to.put("instance", instance);
-            to.put("answer", answer);
-            to.put("majority", majority);
+        }
+
+        @Override
+        public String toString() {
+            return "Dissented[site=" + site + ", method=" + method + ", instance=" + instance + "]";
         }
     }
 

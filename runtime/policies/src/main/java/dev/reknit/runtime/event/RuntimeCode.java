@@ -44,6 +44,12 @@ public enum RuntimeCode implements Condition {
             "call rejected halfway, an inner call shares its rate limit",
             "at",
             "put the rate limit on the inner method only"),
+    FALLBACK_WITHHELD(
+            "fallback",
+            WARN,
+            "fallback not used, the failed attempt may have consumed an argument",
+            "at reason",
+            "pass a Path or a Supplier, or let the fallback take only the exception"),
     CLASSIFIER_FAILED("plan", WARN, "classifier or predicate threw, outcome not classified", "at failure", ""),
     RESULT_NOT_READABLE(
             "plan",

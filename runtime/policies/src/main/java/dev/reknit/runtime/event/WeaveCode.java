@@ -5,7 +5,6 @@ public enum WeaveCode implements Condition {
     ANNOTATION_NOT_APPLIED("annotation not applied"),
     ANNOTATION_LEFT_TO_ASPECTJ("class already woven by AspectJ"),
     ATTRIBUTE_INEFFECTIVE("annotation attribute is ineffective"),
-    ATTRIBUTE_UNIT_WITHOUT_VALUE("time unit applies to a default value"),
     ATTRIBUTE_VALUE_AMBIGUOUS("configured attribute value is ambiguous"),
     COMPOSED_ATTRIBUTE_IGNORED("attribute of a composed annotation does not reach its policy"),
     IDEMPOTENCY_UNDECLARED("idempotency of a remote call is not declared"),

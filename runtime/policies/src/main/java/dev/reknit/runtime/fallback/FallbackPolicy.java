@@ -12,10 +12,14 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.FallbackUsed;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Interrupts;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.time.Nanos;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Supplies a result for a failed call. Immutable. */
@@ -32,8 +36,12 @@ final class FallbackPolicy implements Policy {
     FallbackPolicy(Fallback fallback, PlanContext context) {
         Guarded method = context.method();
         Violation.refuseAny(new FallbackNumbers(fallback.maxAge(), fallback.maxWeight()).violations(), "Fallback", "");
-        matcher = new FailureMatcher(fallback.applyOn(), fallback.skipOn());
         fallbacks = Fallbacks.of(fallback, method);
+        List<Class<? extends Throwable>> applyOn = new ArrayList<>(List.of(fallback.applyOn()));
+        if (applyOn.equals(List.of(Exception.class))) { // The default also covers the errors that a fallback takes.
+            applyOn.addAll(fallbacks.namedErrors());
+        }
+        matcher = new FailureMatcher(applyOn, List.of(fallback.skipOn()));
         maxAgeNanos = Nanos.of(fallback.maxAge(), fallback.maxAgeUnit());
         maxWeight = fallback.maxWeight();
         cache = fallback.lastKnownGood() ? createCache(context) : null;
@@ -114,7 +122,8 @@ final class FallbackPolicy implements Policy {
             failure = new ResultRejectedException(
                     run.method().site() + ": the result " + run.classification().describeFailed(run.value()),
                     run.value());
-        } else if (!run.classification().matches(matcher, failure)) {
+        } else if (!run.classification().matches(matcher, failure)
+                || FailureMatcher.isCausedBy(failure, SetupException.class)) {
             return Layer.PASS;
         }
         run.trackResultsOf(failure);
@@ -122,11 +131,17 @@ final class FallbackPolicy implements Policy {
         if (answered) {
             return Layer.PASS; // A cached value is complete, so there is nothing to await.
         }
+        String whyNotRewound = run.rewind();
+        boolean isWithheld = false;
         for (Throwable each : run.classification().candidates(failure)) {
-            Fallbacks.Answer answer = fallbacks.forFailure(each);
+            Fallbacks.Answer answer = fallbacks.forFailure(each, /* hasArguments= */ whyNotRewound == null);
             if (answer != null) {
-                return answer(run, answer, each);
+                return answer(run, answer, each, whyNotRewound);
             }
+            isWithheld |= fallbacks.forFailure(each, /* hasArguments= */ true) != null;
+        }
+        if (isWithheld) {
+            run.publish(RuntimeCode.FALLBACK_WITHHELD.with(run.method().site(), whyNotRewound));
         }
         return Layer.PASS;
     }
@@ -146,14 +161,13 @@ final class FallbackPolicy implements Policy {
         return true;
     }
 
-    private static long answer(Run run, Fallbacks.Answer answer, Throwable failure) throws Throwable {
+    private static long answer(Run run, Fallbacks.Answer answer, Throwable failure, @Nullable String whyNotRewound)
+            throws Throwable {
         if (run.wants(FallbackUsed.class)) {
             run.publish(new FallbackUsed(run.method().site(), answer.name(), failure));
         }
         run.fallback();
-        // The arguments are rewound for the fallback. If rewinding fails, a fallback that reads the argument fails too.
-        String unused = run.rewind();
-        run.succeed(answer.give(run, failure));
+        run.succeed(answer.give(run, failure, whyNotRewound));
         // The fallback may have returned a stage, which must complete before the outcome passes outward.
         return Layer.AWAIT;
     }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.SuspendFunction;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -19,16 +20,20 @@ import org.jspecify.annotations.Nullable;
 final class Fallbacks {
     private final List<Candidate> candidates;
 
-    private record Candidate(Class<? extends Throwable> failure, Answer answer) {}
+    private record Candidate(Class<? extends Throwable> failure, boolean needsArguments, Answer answer) {}
 
     /** A fallback method or handler. */
     interface Answer {
         /** Returns the name of this fallback, as shown in the log. */
         String name();
 
-        /** Runs the fallback. */
+        /**
+         * Runs the fallback.
+         *
+         * @param whyNotRewound why the fallback must not use the arguments of the call; null if it may
+         */
         @Nullable
-        Object give(Run run, Throwable failure) throws Throwable;
+        Object give(Run run, Throwable failure, @Nullable String whyNotRewound) throws Throwable;
     }
 
     private Fallbacks(List<Candidate> candidates) {
@@ -48,14 +53,30 @@ final class Fallbacks {
         return new Fallbacks(
                 byMethod
                         ? methods(fallback.fallbackMethod(), method)
-                        : List.of(new Candidate(Throwable.class, handler(fallback.value()))));
+                        : List.of(new Candidate(
+                                Throwable.class, /* needsArguments= */ false, handler(fallback.value()))));
     }
 
-    /** Returns the fallback for a failure; null if none handles its type. */
-    @Nullable
-    Answer forFailure(Throwable failure) {
+    /** Returns the types that fallback methods take and that are no exceptions, such as {@link AssertionError}. */
+    List<Class<? extends Throwable>> namedErrors() {
+        List<Class<? extends Throwable>> errors = new ArrayList<>();
         for (Candidate each : candidates) {
-            if (each.failure().isInstance(failure)) {
+            if (each.failure() != Throwable.class && !Exception.class.isAssignableFrom(each.failure())) {
+                errors.add(each.failure());
+            }
+        }
+        return errors;
+    }
+
+    /**
+     * Returns the fallback for a failure; null if none handles its type.
+     *
+     * @param hasArguments whether the arguments of the call can be used again
+     */
+    @Nullable
+    Answer forFailure(Throwable failure, boolean hasArguments) {
+        for (Candidate each : candidates) {
+            if (each.failure().isInstance(failure) && (hasArguments || !each.needsArguments())) {
                 return each.answer();
             }
         }
@@ -64,7 +85,7 @@ final class Fallbacks {
 
     private static List<Candidate> methods(String name, Guarded method) {
         return method.answers("Fallback.fallbackMethod", name).stream()
-                .map(each -> new Candidate(each.failure(), call(name, each)))
+                .map(each -> new Candidate(each.failure(), each.receivesArguments(), call(name, each)))
                 .toList();
     }
 
@@ -76,7 +97,7 @@ final class Fallbacks {
             }
 
             @Override
-            public @Nullable Object give(Run run, Throwable failure) throws Throwable {
+            public @Nullable Object give(Run run, Throwable failure, @Nullable String whyNotRewound) throws Throwable {
                 Object[] arguments = Arrays.copyOf(run.arguments(), run.arguments().length + 1);
                 arguments[arguments.length - 1] = failure;
                 if (fallback.receivesFailure()) {
@@ -96,7 +117,7 @@ final class Fallbacks {
             }
 
             @Override
-            public @Nullable Object give(Run run, Throwable failure) throws Exception {
+            public @Nullable Object give(Run run, Throwable failure, @Nullable String whyNotRewound) throws Exception {
                 FallbackHandler<?> bean = bean(type);
                 FallbackHandler<?> handler = bean != null ? bean : constructed != null ? constructed : instance(type);
                 run.handOver(failure);
@@ -107,13 +128,28 @@ final class Fallbacks {
                                 run.method().deferred() instanceof SuspendFunction
                                         ? run.method().inputs(run.arguments())
                                         : run.arguments())),
-                        failure));
+                        failure,
+                        whyNotRewound));
             }
         };
     }
 
-    private record Failed(Method method, @Nullable Object target, List<@Nullable Object> arguments, Throwable failure)
-            implements FailedCall {}
+    private record Failed(
+            Method method,
+            @Nullable Object target,
+            List<@Nullable Object> given,
+            Throwable failure,
+            @Nullable String whyNotRewound)
+            implements FailedCall {
+        @Override
+        public List<@Nullable Object> arguments() {
+            if (whyNotRewound != null) {
+                throw new IllegalStateException("The fallback of " + method.getName() + " cannot use the arguments: "
+                        + whyNotRewound + "; pass a Path or a Supplier");
+            }
+            return given;
+        }
+    }
 
     /**
      * Returns the container's instance of a handler class. The instance is looked up on every call, because it may be

@@ -1,100 +1,120 @@
 package dev.reknit.runtime.input;
 
+import java.io.ByteArrayInputStream;
+import java.io.CharArrayReader;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.Buffer;
+import java.nio.channels.SeekableByteChannel;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks whether attempts have read from a stream or reader, and resets that source to its mark. Resetting works until
- * an attempt sets its own mark.
- */
-final class Position implements Input {
-    /** The read limit of the mark: how much a stream may have to buffer for another attempt. */
-    static final int MAX_KEPT = 128 * 1024;
+/** The position that an argument had before the first attempt. */
+interface Position {
+    /** The read limit of a mark: how much a stream may have to buffer for another attempt. */
+    int MAX_KEPT = 128 * 1024;
 
-    /** The stream or reader that attempts receive, which reports their reads here. */
-    private final Object wrapper;
+    /** Restores the position. Returns false if that is impossible, or cannot be verified. */
+    boolean restore() throws IOException;
 
-    private final Resettable source;
-
-    /** Whether the source has a mark at the start of the input. */
-    private boolean marked;
-
-    /** Whether input has been consumed since the start or the last reset. */
-    private boolean moved;
-
-    /** Whether consumed input could not be rewound. */
-    private boolean spent;
-
-    /** A source that can be reset to its mark. */
-    interface Resettable {
-        /** Resets the source. */
-        void reset() throws IOException;
-    }
-
-    Position(Object wrapper, Resettable source, boolean marked) {
-        this.wrapper = wrapper;
-        this.source = source;
-        this.marked = marked;
-    }
-
-    /**
-     * Records a read, a skip or a close.
-     *
-     * @param read the result of the read; a negative value means the end of the input, and does not count as consuming
-     *     input, because the next attempt reaches the same end
-     * @return {@code read}
-     */
-    int moved(int read) {
-        moved |= read >= 0;
-        return read;
-    }
-
-    /**
-     * Records that an attempt sets its own mark. After a read, the new mark replaces the mark at the start of the
-     * input, so rewinding becomes impossible.
-     *
-     * @param limit the attempt's read limit
-     * @return the read limit to use
-     */
-    int mark(int limit) {
-        marked &= !moved;
-        return marked ? Math.max(limit, MAX_KEPT) : limit;
-    }
-
-    @Override
-    public Object given() {
-        return wrapper;
-    }
-
-    @Override
-    public boolean rewind() {
-        if (moved && !spent) {
-            spent = !tryReset();
-            moved = spent;
+    /** Records the position of an argument; returns null if it has none that can be restored. */
+    static @Nullable Position of(Object argument) throws IOException {
+        if (argument instanceof Buffer buffer) {
+            return new InBuffer(buffer, buffer.position(), buffer.limit());
         }
-        return !spent;
+        if (argument instanceof SeekableByteChannel channel) {
+            return new InChannel(channel, channel.position(), channel.size());
+        }
+        if (argument instanceof RandomAccessFile file) {
+            return new InFile(file, file.getFilePointer(), file.length());
+        }
+        // A subclass may have further state, such as a digest.
+        Class<?> type = argument.getClass();
+        if (type == FileInputStream.class) {
+            return of(((FileInputStream) argument).getChannel());
+        }
+        if (type == ByteArrayInputStream.class) {
+            return new InBytes((ByteArrayInputStream) argument, ((ByteArrayInputStream) argument).available());
+        }
+        if (type == StringReader.class || type == CharArrayReader.class) {
+            Reader reader = (Reader) argument;
+            reader.mark(0);
+            return new InText(reader, InText.remainingAtMark(reader));
+        }
+        if (argument instanceof InputStream stream && stream.markSupported()) {
+            stream.mark(MAX_KEPT);
+            return new AtMark(stream, stream.available());
+        }
+        return null;
     }
 
-    private boolean tryReset() {
-        if (!marked) {
-            return false;
-        }
-        try {
-            source.reset();
+    /** The position and limit of a buffer. */
+    record InBuffer(Buffer buffer, int position, int limit) implements Position {
+        @Override
+        public boolean restore() {
+            buffer.limit(limit).position(position);
             return true;
-        } catch (IOException tooFar) {
-            return false;
         }
     }
 
-    /**
-     * Rejects further reads once a failed attempt has consumed input that could not be rewound: the remainder is not
-     * what the caller passed.
-     *
-     * @throws IOException in that case
-     */
-    void check() throws IOException {
-        if (spent) {
-            throw new IOException("a failed attempt has already consumed this input, and it cannot be rewound");
+    /** A position in a channel. If the size has changed, the next attempt would find, or leave, partial output. */
+    record InChannel(SeekableByteChannel channel, long position, long size) implements Position {
+        @Override
+        public boolean restore() throws IOException {
+            if (channel.size() != size) {
+                return false;
+            }
+            channel.position(position);
+            return true;
+        }
+    }
+
+    /** As {@link InChannel}. The file's channel is not used, because an interrupt would close it. */
+    record InFile(RandomAccessFile file, long position, long size) implements Position {
+        @Override
+        public boolean restore() throws IOException {
+            if (file.length() != size) {
+                return false;
+            }
+            file.seek(position);
+            return true;
+        }
+    }
+
+    /** A position in an array of bytes. The mark may lie before it, or an attempt may have moved the mark. */
+    record InBytes(ByteArrayInputStream stream, int remaining) implements Position {
+        @Override
+        public boolean restore() {
+            stream.reset();
+            int excess = stream.available() - remaining;
+            return excess >= 0 && stream.skip(excess) == excess;
+        }
+    }
+
+    /** The mark of a reader in memory. If an attempt has moved the mark, fewer characters remain. */
+    record InText(Reader reader, long remaining) implements Position {
+        static long remainingAtMark(Reader reader) throws IOException {
+            reader.reset();
+            long remaining = reader.skip(Integer.MAX_VALUE);
+            reader.reset();
+            return remaining;
+        }
+
+        @Override
+        public boolean restore() throws IOException {
+            return remainingAtMark(reader) == remaining;
+        }
+    }
+
+    /** The mark of any other stream. Only the number of available bytes shows that no attempt has moved the mark. */
+    record AtMark(InputStream stream, int available) implements Position {
+        @Override
+        public boolean restore() throws IOException {
+            stream.reset();
+            return available > 0 && stream.available() == available;
         }
     }
 }

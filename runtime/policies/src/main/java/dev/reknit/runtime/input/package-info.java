@@ -1,5 +1,5 @@
 /**
- * Rewinds arguments that can be read only once, such as streams, after a failed attempt. Start reading at
+ * Rewinds the arguments that a failed attempt has consumed, such as streams and buffers. Start reading at
  * {@link dev.reknit.runtime.input.Inputs}.
  */
 @NullMarked

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown to the caller of a guarded method when a class that its policies need is missing from the runtime. */
-public final class IncompleteRuntimeException extends IllegalStateException {
+public final class IncompleteRuntimeException extends SetupException {
     private static final long serialVersionUID = 1;
 
     private static final String RUNTIME =

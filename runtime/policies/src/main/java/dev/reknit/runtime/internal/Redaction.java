@@ -40,14 +40,14 @@ public final class Redaction {
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 20;
 
-    /** A message may quote a whole response, and masking takes quadratic time. */
+    /** A message may quote a whole response. */
     private static final int MAX_FAILURE_LENGTH = 1_000;
 
     private Redaction() {}
 
     /** Returns the class and message of a failure and its {@link #rootCause}, masked, shortened and on one line. */
     public static String describe(Throwable failure) {
-        return of(text(failure)) + rootCause(failure);
+        return UrlSecrets.mask(text(failure)) + rootCause(failure);
     }
 
     /**
@@ -66,12 +66,7 @@ public final class Redaction {
                 || root instanceof UnknownHostException
                 || root instanceof CertificateException;
         String text = isNetworkFailure ? text(root) : root.getClass().getName();
-        if (failure.getCause() == null || text(failure).contains(text)) {
-            return "";
-        }
-        // The class name and its colon would be taken for the user of a login.
-        int endOfClassName = text.indexOf(": ") + 1;
-        return "; caused by " + text.substring(0, endOfClassName) + of(text.substring(endOfClassName));
+        return failure.getCause() == null || text(failure).contains(text) ? "" : "; caused by " + UrlSecrets.mask(text);
     }
 
     private static String text(Throwable failure) {

@@ -137,15 +137,14 @@ final class Ballot {
         List<Answer> answers = new ArrayList<>();
         votes.forEach(each -> answers.add(new Answer(each.choice.name(), each.value, each.failure)));
         failures.all().forEach(each -> answers.add(new Answer(each.instance(), null, each.failure())));
+        List<String> texts = votes.stream().map(Vote::text).distinct().toList();
         String listed = Stream.concat(
-                        votes.stream().map(each -> each.choice.name() + ": " + each.text()),
+                        votes.stream().map(each -> each.choice.name() + ": " + withoutValue(each, texts)),
                         failures.all().stream()
                                 .map(each -> each.instance() + " failed: " + Fields.describe(each.failure())))
                 .limit(Failures.MAX_LISTED)
                 .collect(Collectors.joining("; "));
-        boolean lookAlike = votes.size() > 1
-                && failures.isEmpty()
-                && votes.stream().map(Vote::text).distinct().count() == 1;
+        boolean lookAlike = votes.size() > 1 && failures.isEmpty() && texts.size() == 1;
         return new NoMajorityException(
                 what + ": " + listed
                         + (lookAlike
@@ -153,5 +152,10 @@ final class Ballot {
                                         + " Redundant.agree"
                                 : ""),
                 answers);
+    }
+
+    /** Describes a vote for a message. A result may be a secret, so it is shown by its number among the answers. */
+    private static String withoutValue(Vote vote, List<String> texts) {
+        return vote.failure != null ? vote.text() : "answer " + (texts.indexOf(vote.text()) + 1);
     }
 }

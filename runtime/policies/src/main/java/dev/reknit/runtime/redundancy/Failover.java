@@ -14,6 +14,7 @@ import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.FailedOver;
 import dev.reknit.runtime.event.InstanceEvent;
+import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.redundancy.Rotation.Slot;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.ArrayList;
@@ -59,8 +60,8 @@ final class Failover {
     private final Environment environment = Environment.current();
     private final Deadline deadline = Deadline.current();
     private final Failures failures = new Failures();
-    /** The stream and buffer arguments, which must be rewound for another attempt; null if there are none. */
-    private final @Nullable Consumables consumables;
+    /** The arguments, some of which must be rewound for another attempt; null if there are none. */
+    private final @Nullable Inputs inputs;
 
     private final List<Choice> tried = new ArrayList<>(2);
 
@@ -98,8 +99,11 @@ final class Failover {
         this.group = group;
         this.plan = plan;
         this.target = target;
-        this.consumables = target.consumes() ? new Consumables(target.method().getParameterTypes(), arguments) : null;
-        this.arguments = consumables == null ? arguments : consumables.given();
+        this.arguments = arguments;
+        this.inputs = arguments.length == 0 ? null : new Inputs(target.method(), arguments);
+        if (inputs != null && target.consumes()) {
+            inputs.recordPositions();
+        }
     }
 
     /**
@@ -266,7 +270,7 @@ final class Failover {
         if (!hasUntried()) {
             return null;
         }
-        whyNoFailover = consumables == null ? null : consumables.rewind();
+        whyNoFailover = inputs == null ? null : inputs.rewind();
         if (whyNoFailover == null) {
             whyNoFailover = plan.requestAttempt(tried.size());
         }
@@ -456,8 +460,8 @@ final class Failover {
 
     /** Adds a failure to those that the call reports, and blames the member. */
     void recordFault(Choice choice, Fault fault, Throwable failure) {
-        if (consumables != null && fault == Fault.HUNG) {
-            consumables.leaveToHungAttempt();
+        if (inputs != null && fault == Fault.HUNG) {
+            inputs.leave();
         }
         failures.add(choice.name(), failure);
         blame(choice, fault, failure);

@@ -15,6 +15,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.budget.BudgetShare;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Nanos;
@@ -106,7 +107,7 @@ final class FieldPlan {
      * @param asynchronous whether its result is a stage, and the call lasts until that stage completes
      * @param key the index of the parameter annotated with {@link Key}; -1 for none
      * @param tested whether its results may have the type that the {@code accept} method takes
-     * @param consumes whether it has {@link Consumables}
+     * @param consumes whether it has a parameter that an attempt consumes, such as a stream
      * @param pooled its call path, which runs the attempts; null for replicas
      */
     record Target(
@@ -496,7 +497,7 @@ final class FieldPlan {
                     asynchronous,
                     path == null ? -1 : path.keyParameter(),
                     isTested(method, asynchronous),
-                    Consumables.areOf(method),
+                    ReadOnce.isAmongParameters(method),
                     path);
         } catch (IllegalAccessException denied) {
             throw new IllegalStateException(

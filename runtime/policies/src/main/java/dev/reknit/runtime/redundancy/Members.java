@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.PoolEvent;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Locations;
@@ -346,8 +347,8 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
                 }
             } catch (Exception | LinkageError broken) {
                 failure = broken;
-                environment.publish(RuntimeCode.MEMBER_CREATION_FAILED.with(
-                        source, id(name).name(), Redaction.of(broken.toString())));
+                environment.publish(
+                        RuntimeCode.MEMBER_CREATION_FAILED.with(source, id(name).name(), Fields.describe(broken)));
             }
         }
         if (byName.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Key;
 import dev.reknit.runtime.PooledMethod;
+import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -251,7 +252,7 @@ final class ProxyWriter {
 
         private boolean allowsDirectCall() {
             return !PooledMethod.isAsynchronous(method)
-                    && !Consumables.areOf(method)
+                    && !ReadOnce.isAmongParameters(method)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
         }
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.FailedOver;
+import dev.reknit.runtime.internal.SetupException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ final class RecoveryLayer implements Layer {
             return PASS;
         }
         run.fail(attempt.failure());
-        if (!block.causesFailover(attempt, run)) {
+        if (!block.causesFailover(attempt, run) || attempt.failure() instanceof SetupException) {
             countEnd(/* success= */ false);
             endWith(attempt);
             return PASS;

@@ -21,6 +21,7 @@ import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.budget.BudgetShare;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RetryMeters;
 import dev.reknit.runtime.time.Nanos;
@@ -332,7 +333,8 @@ final class RetryPolicy implements Policy {
 
     /**
      * Recognizes the causes that are not retried. Listing exactly their type in {@code retryOn} overrides that, except
-     * for an unknown outcome. They are tested together because {@code getCause} is synchronized, and so is slow.
+     * for an unknown outcome and a failed set-up. They are tested together because {@code getCause} is synchronized,
+     * and so is slow.
      */
     private final class RulesOutRetry implements Predicate<Throwable> {
         @Override
@@ -344,7 +346,10 @@ final class RetryPolicy implements Policy {
             if (cause instanceof InterruptedException) {
                 return !intercepted && !matcher.lists(InterruptedException.class);
             }
-            return cause instanceof RefusedCallException && !matcher.lists(RefusedCallException.class);
+            // The first test spares most failures from loading the subclasses.
+            return cause instanceof IllegalStateException
+                    && (cause instanceof SetupException
+                            || (cause instanceof RefusedCallException && !matcher.lists(RefusedCallException.class)));
         }
     }
 }

@@ -57,9 +57,8 @@ class BreakerGroupTest {
 
     @Test
     void breakerName_identifiesTheKey() {
-        assertThat(of("host").name()).isEqualTo("m()[host]");
+        assertThat(of("host").name()).isEqualTo("m()[#30f5a8]");
         assertThat(of(7L).name()).isEqualTo("m()[7]");
-        assertThat(of("x".repeat(70)).name()).isEqualTo("m()[" + "x".repeat(60) + "...]");
         assertThat(of(List.of("secret")).name()).matches("m\\(\\)\\[ImmutableCollections\\$List12@[0-9a-f]+]");
     }
 
@@ -97,7 +96,8 @@ class BreakerGroupTest {
         fail("first");
         clock.pass(DELAY);
         first.ended(first.enter(clock), false, clock);
-        assertThat(changes).containsExactly("m()[first] OPEN", "m()[first] HALF_OPEN", "m()[first] CLOSED");
+        assertThat(changes)
+                .containsExactly(first.name() + " OPEN", first.name() + " HALF_OPEN", first.name() + " CLOSED");
         flood(10 * BreakerGroup.MAX_KEYS);
         assertThat(of("first")).isNotSameAs(first);
     }

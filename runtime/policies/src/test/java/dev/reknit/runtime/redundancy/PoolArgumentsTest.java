@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,17 +36,17 @@ class PoolArgumentsTest {
     private final Disk voted = field("voted");
 
     interface Disk {
-        int copy(InputStream from, ByteBuffer more, OutputStream to) throws IOException;
+        int copy(InputStream from, ByteBuffer more, @Nullable OutputStream to) throws IOException;
 
         long id(@Key byte[] key);
     }
 
-    /** The first instance fails after it has read, or after it has written if it read a 1. */
+    /** The first instance fails after it has read and written. */
     record Part(int number) implements Disk {
         @Override
-        public int copy(InputStream from, ByteBuffer more, OutputStream to) throws IOException {
+        public int copy(InputStream from, ByteBuffer more, @Nullable OutputStream to) throws IOException {
             int read = from.read();
-            if (read == 1) {
+            if (to != null) {
                 to.write(read);
             }
             read += more.get();
@@ -73,18 +74,16 @@ class PoolArgumentsTest {
         world.close();
     }
 
-    private static int copy(Disk disk, int value) throws IOException {
-        return disk.copy(
-                new ByteArrayInputStream(new byte[] {(byte) value}),
-                ByteBuffer.wrap(new byte[] {10}),
-                new ByteArrayOutputStream());
+    private static int copy(Disk disk, int value, @Nullable OutputStream to) throws IOException {
+        return disk.copy(new ByteArrayInputStream(new byte[] {(byte) value}), ByteBuffer.wrap(new byte[] {10}), to);
     }
 
     @Test
     void streams_areRewound_orNoOtherInstanceIsTried() throws IOException {
-        assertThat(List.of(copy(first, 2), copy(first, 3))).containsExactly(12, 13);
-        assertThatThrownBy(() -> copy(first, 1)).hasMessageContaining("since argument 3 may have been written to");
-        assertThatThrownBy(() -> copy(voted, 2))
+        assertThat(List.of(copy(first, 2, null), copy(first, 3, null))).containsExactly(12, 13);
+        assertThatThrownBy(() -> copy(first, 1, new ByteArrayOutputStream()))
+                .hasMessageContaining("since argument 3 can be used once only");
+        assertThatThrownBy(() -> copy(voted, 2, null))
                 .hasMessageEndingWith("which voters cannot share; let it take an array, a Path or a Supplier");
     }
 

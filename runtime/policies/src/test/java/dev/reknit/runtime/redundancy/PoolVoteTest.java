@@ -10,6 +10,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.event.Event.InstanceEjected;
 import dev.reknit.runtime.event.Event.InstanceReturned;
+import dev.reknit.runtime.event.InstanceEvent;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.util.List;
@@ -95,9 +96,12 @@ class PoolVoteTest {
         String method = asking == Asking.BLOCKING ? "fetch" : "future";
         a.awaitCall();
         world.await(InstanceEjected.class);
+        assertThat(world.events(InstanceEvent.Dissented.class)).singleElement().satisfies(event -> {
+            assertThat(List.of(event.answer(), event.majority())).containsExactly("no", "yes");
+            assertThat(event.toString()).doesNotContain("yes");
+        });
         assertThat(world.log().get(0))
-                .isEqualTo("code=INSTANCE_DISSENTED at=PoolVoteTest$Service.votes method=" + method
-                        + " instance=a answer=no majority=yes");
+                .isEqualTo("code=INSTANCE_DISSENTED at=PoolVoteTest$Service.votes method=" + method + " instance=a");
         assertThat(outcome(asking.ask(service.votes, "x"))).isEqualTo("yes");
         assertThat(a.called).isEqualTo(1);
         a.answering("yes");
@@ -109,14 +113,15 @@ class PoolVoteTest {
     @ParameterizedTest
     @EnumSource
     void noMajority_callerGetsAllAnswers(Asking asking) {
-        a.answering("1");
-        b.answering("2");
+        a.answering("token-a");
+        b.answering("token-b");
         c.failing(new IOException("down"));
         NoMajorityException failure = failure(NoMajorityException.class, asking.ask(service.votes, "x"));
         assertThat(failure.answers()).extracting(Answer::instance).containsExactlyInAnyOrder("a", "b", "c");
         assertThat(failure)
                 .hasMessageContaining("PoolVoteTest$Service.votes: the answers to ")
-                .hasMessageContaining("a: 1")
+                .hasMessageContainingAll("a: answer ", "answer 1", "answer 2")
+                .hasMessageNotContaining("token")
                 .hasMessageContaining(" failed: ")
                 .hasRootCauseMessage("down");
         assertThat(world.events(InstanceEjected.class))

@@ -4,9 +4,8 @@ import dev.reknit.Atomic;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
-import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.SetupFailures;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.reserve.ScopeHeadroom;
 import java.lang.invoke.MethodHandles;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A method that returns a stage is guarded until it returns, not until the stage completes.
  *
- * <p>Where the annotation cannot be read, an error is logged once and the method runs unguarded.
+ * <p>Where the annotation cannot be read, the call {@linkplain SetupFailures throws} before its body.
  * Safe for use by several threads.
  *
  * <p>The first call reads the annotations into a {@link CheckpointPlan}. An ordinary call then joins the thread's
@@ -58,7 +57,7 @@ public final class CheckpointGate {
     private final String name;
     private final String descriptor;
 
-    /** Null until the first call; empty if the method cannot be guarded. */
+    /** Null until the first call; empty if the method cannot be guarded, and that is tolerated. */
     private volatile @Nullable Optional<CheckpointPlan> linked;
 
     private CheckpointGate(MethodHandles.Lookup lookup, String name, String descriptor) {
@@ -311,8 +310,8 @@ public final class CheckpointGate {
         try {
             return Optional.of(CheckpointPlan.link(lookup, name, descriptor));
         } catch (Exception | LinkageError failure) {
-            IncompleteRuntimeException.throwIfCauseOf(failure);
-            Environment.current().publish(new Event.PlanFailed(new Site(lookup.lookupClass(), name + "()"), failure));
+            SetupFailures.throwUnlessTolerated(
+                    new Site(lookup.lookupClass(), name + "()"), failure, Environment.current());
             return Optional.empty();
         }
     }

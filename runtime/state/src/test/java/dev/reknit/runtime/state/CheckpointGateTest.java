@@ -11,6 +11,7 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.StateRestoreException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -302,27 +303,22 @@ class CheckpointGateTest {
     }
 
     @Test
-    void unlinkablePlan_isReportedOnce_andTheMethodRunsUnguarded() {
+    void unlinkablePlan_failsEachCallBeforeItsBody() {
         Account account = new Account();
+        long balance = account.balance;
 
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> account.spendThenThrow(Account.TEST_MISSING, new IOException()))
-                    .isInstanceOf(IOException.class);
+                    .isInstanceOf(SetupException.class)
+                    .hasMessageContaining("Retry.on = \"nowhere\"");
         }
 
-        assertThat(account.balance).isEqualTo(2);
-        assertThat(events)
-                .singleElement()
-                .isInstanceOfSatisfying(
-                        Event.PlanFailed.class,
-                        event -> assertThat(event.failure()).hasMessageContaining("Retry.on = \"nowhere\""));
+        assertThat(account.balance).isEqualTo(balance);
     }
 
     @Test
-    void staticMethod_runsUnguarded() {
-        Account.STATIC.open(null, null).failed(new Exception());
-
-        assertThat(events).singleElement().isInstanceOf(Event.PlanFailed.class);
+    void staticMethod_fails() {
+        assertThatThrownBy(() -> Account.STATIC.open(null, null)).isInstanceOf(SetupException.class);
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.reknit.runtime.scenario.Outcome;
 import dev.reknit.runtime.scenario.Script;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Which fallback handles a failed call, and what the caller receives.
@@ -25,6 +26,9 @@ import java.io.IOException;
 class FallbackTest {
     @Fallback(fallbackMethod = "last")
     interface ByMethod {}
+
+    @Fallback(fallbackMethod = "last", applyOn = LinkageError.class)
+    interface OnLinkageError {}
 
     @Fallback(fallbackMethod = "typed")
     interface ByFailure {}
@@ -67,8 +71,14 @@ class FallbackTest {
     }
 
     @EveryMode
-    void error_leadsToTheFallbackByDefault(Mode mode) {
-        assertThat(play(mode, ByMethod.class, Script.throwing(new AssertionError()))
+    void error_leadsToTheFallbackOnlyIfItIsListed(Mode mode) {
+        for (Error error : List.of(new OutOfMemoryError(), new NoClassDefFoundError())) {
+            assertThat(play(mode, ByMethod.class, Script.throwing(error)).failure())
+                    .isSameAs(error);
+            assertThat(play(mode, ByFailure.class, Script.throwing(error)).failure())
+                    .isSameAs(error);
+        }
+        assertThat(play(mode, OnLinkageError.class, Script.throwing(new NoClassDefFoundError()))
                         .value())
                 .isEqualTo("last");
     }
@@ -79,7 +89,6 @@ class FallbackTest {
         assertAnswer(mode, new IllegalArgumentException(), "argument");
         assertAnswer(mode, new IllegalStateException(), "runtime");
         assertAnswer(mode, new IOException(), "throwable");
-        assertAnswer(mode, new AssertionError(), "throwable");
     }
 
     private static void assertAnswer(Mode mode, Throwable failure, String answer) {

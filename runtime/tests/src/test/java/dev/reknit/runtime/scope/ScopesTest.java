@@ -53,9 +53,6 @@ class ScopesTest {
         @RateLimit(value = 1, scope = BreakerScope.KEY)
         void perUser(@Key Object user) {}
 
-        @RateLimit(1)
-        void ignoring(@Key String user) {}
-
         @RateLimit(value = 1, scope = BreakerScope.INSTANCE)
         void perObject() {}
 
@@ -147,13 +144,14 @@ class ScopesTest {
     }
 
     @Test
-    void unusedKey_isReported_andConfigurationCanUseIt(RecordedEvents events) {
-        service.ignoring("ann");
+    void scopeRemovedByASetting_isReported(RecordedEvents events) {
+        Reknit.configuration().set("RateLimit/scope", "METHOD");
+        service.perUser("ann");
         assertThat(events.only(Event.PolicyWithoutEffect.class).policy()).isEqualTo("Key");
-        assertThatThrownBy(() -> service.ignoring("bob")).isInstanceOf(RateLimitException.class);
+        assertThatThrownBy(() -> service.perUser("bob")).isInstanceOf(RateLimitException.class);
         Reknit.configuration().set("RateLimit/scope", "KEY");
-        service.ignoring("bob");
-        service.ignoring("cy");
+        service.perUser("bob");
+        service.perUser("cy");
     }
 
     @Test

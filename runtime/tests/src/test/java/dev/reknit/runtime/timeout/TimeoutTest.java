@@ -9,7 +9,6 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Event.AttemptFailed;
 import dev.reknit.runtime.event.Event.TimedOut;
 import dev.reknit.runtime.scenario.Guarded;
@@ -241,9 +240,8 @@ class TimeoutTest {
     }
 
     @Test
-    void valueOutOfRange_isReportedAndTheMethodRunsUnguarded(RecordedEvents events) throws Throwable {
-        assertThat(Play.guarded(Negative.class).call(Script.giving("value"))).isEqualTo("value");
-        assertThat(events.only(Event.PlanFailed.class).failure())
+    void valueOutOfRange_failsTheCall() {
+        assertThat(catchThrowable(() -> Play.guarded(Negative.class).call(Script.giving("value"))))
                 .hasMessageContaining("Timeout.value = -1")
                 .hasMessageContaining("allowed: 0 (no limit) or more");
     }

@@ -60,7 +60,7 @@ public final class BulkheadCheck implements Check {
                     true,
                     "has no effect with value = 1, the lowest possible limit; raise value, the upper bound");
         }
-        Units.warn(declaration, problems, "maxWaitUnit", List.of("maxWait"));
-        Units.warn(declaration, problems, "gracePeriodUnit", List.of("gracePeriod"));
+        Units.check(declaration, problems, "maxWaitUnit", List.of("maxWait"));
+        Units.check(declaration, problems, "gracePeriodUnit", List.of("gracePeriod"));
     }
 }

@@ -73,7 +73,7 @@ public final class CircuitBreakerCheck implements Check {
                 warn(subject, problems, each, "has no effect with window = COUNT; write window = TIME, or remove it");
             }
         } else {
-            Units.warn(subject, problems, "windowDurationUnit", List.of("windowDuration"));
+            Units.check(subject, problems, "windowDurationUnit", List.of("windowDuration"));
         }
         if (breaker.real("delayFactor") == 1) {
             warn(
@@ -82,8 +82,8 @@ public final class CircuitBreakerCheck implements Check {
                     "maxDelay",
                     "has no effect with delayFactor = 1, where the open time does not grow; set delayFactor");
         }
-        Units.warn(subject, problems, "delayUnit", List.of("delay"));
-        Units.warn(subject, problems, "trialTimeoutUnit", List.of("trialTimeout"));
+        Units.check(subject, problems, "delayUnit", List.of("delay"));
+        Units.check(subject, problems, "trialTimeoutUnit", List.of("trialTimeout"));
     }
 
     private static void warn(Subject subject, Problems problems, String attribute, String message) {

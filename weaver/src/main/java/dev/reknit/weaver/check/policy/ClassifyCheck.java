@@ -24,7 +24,7 @@ public final class ClassifyCheck implements Check {
         if (cap < 0) {
             problems.error(at.declaration(), new Violation("maxRetryAfter", Long.toString(cap), "0 or more"));
         }
-        Units.warn(at.declaration(), problems, "maxRetryAfterUnit", List.of("maxRetryAfter"));
+        Units.check(at.declaration(), problems, "maxRetryAfterUnit", List.of("maxRetryAfter"));
         for (Type each : at.annotation().types("value")) {
             ClassModel type = at.index().find(each.getInternalName()).orElse(null);
             String unusable = type == null ? null : FallbackHandlers.unusable(type);

@@ -43,7 +43,7 @@ final class FallbackAdvice {
                 names.add("@" + type.substring(Math.max(type.lastIndexOf('/'), type.lastIndexOf('$')) + 1));
             }
         }
-        if (!names.isEmpty() && Transactions.hasStarter(at)) {
+        if (!names.isEmpty() && at.hasStarter()) {
             problems.warning(
                     at,
                     FallbackMethods.ATTRIBUTE,

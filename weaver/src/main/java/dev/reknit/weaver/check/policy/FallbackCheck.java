@@ -69,7 +69,7 @@ public final class FallbackCheck implements Check {
                     null,
                     "is on a method that returns nothing to cache; remove it");
         }
-        Units.warn(subject, problems, "maxAgeUnit", List.of("maxAge"));
+        Units.check(subject, problems, "maxAgeUnit", List.of("maxAge"));
         String part = ReadOnceTypes.in(StandIn.value(subject.guarded(), subject.types()), subject.types());
         if (part != null) {
             problems.warning(

@@ -133,7 +133,10 @@ final class FallbackMethods {
         Transactions.warnOfClassTransaction(subject, problems, fallback);
         Type failure = failureParameter(fallback);
         if (failure != null) {
-            if (!failures.mayApplyTo(failure.getInternalName())) {
+            // The default of applyOn also covers the errors that a fallback takes.
+            boolean hasList = subject.annotation().isWritten("applyOn")
+                    || subject.types().isAny(failure.getInternalName(), List.of("java/lang/Exception"));
+            if (hasList && !failures.mayApplyTo(failure.getInternalName())) {
                 error(
                         null,
                         fallback.display() + " takes a failure for which the fallback is not used: applyOn = "

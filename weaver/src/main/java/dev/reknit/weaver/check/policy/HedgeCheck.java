@@ -24,10 +24,10 @@ public final class HedgeCheck implements Check {
         for (Violation each : numbers.violations()) {
             problems.error(subject.declaration(), each);
         }
-        Units.warn(subject.declaration(), problems, "delayUnit", List.of("delay"));
+        Units.check(subject.declaration(), problems, "delayUnit", List.of("delay"));
         BudgetNumbersCheck.warnWithoutBudget(subject.declaration(), problems);
         MethodModel method = subject.guarded();
-        ReadOnceTypes.warn(subject, problems, "no hedged attempt is started");
+        ReadOnceTypes.warn(subject, problems, /* rewinds= */ false, "no hedged attempt is started");
         if (subject.isOwn() && subject.declares("Ldev/reknit/Idempotent;", "value", false)) {
             problems.error(
                     subject,
@@ -56,7 +56,7 @@ public final class HedgeCheck implements Check {
                                     + " for all who use it; open a channel for each call"));
         }
         Transactions.aroundAllAttempts(subject)
-                .ifPresent(transactional -> problems.warning(
+                .ifPresent(transactional -> problems.error(
                         subject,
                         "runs its second attempt on another thread, outside the transaction of " + transactional
                                 + ": its writes are not rolled back when the call fails; begin the transaction"

@@ -20,6 +20,6 @@ public final class LockedCheck implements Check {
         }
         Scopes.checkScope(subject, problems);
         Scopes.checkKeyType(subject, true, problems);
-        Units.warn(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
+        Units.check(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
     }
 }

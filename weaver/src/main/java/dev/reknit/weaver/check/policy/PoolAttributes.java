@@ -35,13 +35,13 @@ final class PoolAttributes {
         for (Violation each : numbers(redundant).violations()) {
             problems.error(at, each);
         }
-        Units.warn(
+        Units.check(
                 at,
                 problems,
                 "ejectionTimeUnit",
                 List.of("ejectionTime", "maxEjectionTime", "slowStart", "outlierInterval"));
-        Units.warn(at, problems, "timeoutUnit", List.of("timeout"));
-        Units.warn(at, problems, "delayUnit", List.of("delay"));
+        Units.check(at, problems, "timeoutUnit", List.of("timeout"));
+        Units.check(at, problems, "delayUnit", List.of("delay"));
         warnOfIneffective(redundant);
         for (Violation each : RedundantNumbers.limitViolations(
                 redundant.number("maxAttempts"), redundant.real("budgetRatio"), redundant.real("budgetFloor"))) {

@@ -86,8 +86,8 @@ public final class RateLimitCheck implements Check {
                     "alone keeps calls below value = " + numbers.value()
                             + ", which therefore has no effect; lower one of them");
         }
-        Units.warn(declaration, problems, "windowUnit", List.of("window"));
-        Units.warn(declaration, problems, "minSpacingUnit", List.of("minSpacing"));
-        Units.warn(declaration, problems, "maxWaitUnit", List.of("maxWait"));
+        Units.check(declaration, problems, "windowUnit", List.of("window"));
+        Units.check(declaration, problems, "minSpacingUnit", List.of("minSpacing"));
+        Units.check(declaration, problems, "maxWaitUnit", List.of("maxWait"));
     }
 }

@@ -15,33 +15,35 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects types that can be read only once, such as streams, in the arguments of retried calls and in cached results.
+ * Detects types that can be used only once, such as streams, in the arguments of retried calls and in cached results.
  */
 public final class ReadOnceTypes {
     private static final List<String> READ_ONCE_TYPES =
             ReadOnce.names().stream().map(each -> each.replace('.', '/')).toList();
     private static final List<String> PUBLISHERS = List.of(
             "reactor/core/publisher/Flux", "org/reactivestreams/Publisher", "java/util/concurrent/Flow$Publisher");
-    private static final List<String> EXEMPT_TYPES = List.of("java/nio/channels/WritableByteChannel");
+    private static final List<String> REWINDABLE_TYPES = ReadOnce.rewindableNames().stream()
+            .map(each -> each.replace('.', '/'))
+            .toList();
+
+    /** The parameter types whose arguments can be rewound whatever their class is. */
+    private static final List<String> SEEKABLE_TYPES =
+            List.of("java/nio/Buffer", "java/nio/channels/SeekableByteChannel", "java/io/RandomAccessFile");
 
     private ReadOnceTypes() {}
 
-    /** Whether a method has a parameter that can be read once only. */
-    public static boolean isAmongParameters(MethodModel method, ClassIndex index) {
+    /** Whether a method has a parameter whose position must be recorded before the first attempt. */
+    public static boolean hasRewindableParameter(MethodModel method, ClassIndex index) {
         Types types = new Types(index);
         for (Type each : method.parameters()) {
-            if (each.getSort() == Type.OBJECT && isReadOnce(each.getInternalName(), types)) {
+            if (each.getSort() == Type.OBJECT && types.isAny(each.getInternalName(), REWINDABLE_TYPES)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isReadOnce(String name, Types types) {
-        return types.isAny(name, READ_ONCE_TYPES) && !types.isAny(name, EXEMPT_TYPES);
-    }
-
-    /** Returns the name of the type, or of an element or type argument, that can be read only once; otherwise null. */
+    /** Returns the name of the type, or of an element or type argument, that can be used only once; otherwise null. */
     static @Nullable String in(TypeUse use, Types types) {
         if (use instanceof TypeUse.Array array) {
             return in(array.element(), types);
@@ -49,7 +51,7 @@ public final class ReadOnceTypes {
         if (!(use instanceof TypeUse.Named named)) {
             return null;
         }
-        if (isReadOnce(named.name(), types)) {
+        if (types.isAny(named.name(), READ_ONCE_TYPES)) {
             return named.display();
         }
         if (Lambdas.isTask(named.name())) {
@@ -65,11 +67,12 @@ public final class ReadOnceTypes {
     }
 
     /**
-     * Warns of arguments that a second attempt would find empty.
+     * Warns of arguments that may rule out a second attempt.
      *
+     * @param rewinds whether the policy rewinds arguments, which one with concurrent attempts cannot do
      * @param consequence a clause that says how the policy reacts
      */
-    static void warn(Subject at, Problems problems, String consequence) {
+    static void warn(Subject at, Problems problems, boolean rewinds, String consequence) {
         Types types = at.types();
         List<String> found = new ArrayList<>();
         List<TypeUse> parameters = Signatures.parameters(at.guarded());
@@ -82,7 +85,10 @@ public final class ReadOnceTypes {
                                 + " request, a later one misses elements; take a collection, or a Supplier that"
                                 + " creates it");
             }
-            String part = in(parameters.get(i), types);
+            boolean isRewound = rewinds
+                    && parameters.get(i) instanceof TypeUse.Named named
+                    && types.isAny(named.name(), SEEKABLE_TYPES);
+            String part = isRewound ? null : in(parameters.get(i), types);
             if (part != null) {
                 found.add("argument " + (i + 1) + " is or holds a " + part);
             }
@@ -90,7 +96,7 @@ public final class ReadOnceTypes {
         if (!found.isEmpty()) {
             problems.warning(
                     at,
-                    String.join(", ", found) + ", which can be read once only, so that " + consequence
+                    String.join(", ", found) + ", which can be used once only, so that " + consequence
                             + "; take a file, an array of bytes or a collection, or a Supplier that opens it");
         }
     }

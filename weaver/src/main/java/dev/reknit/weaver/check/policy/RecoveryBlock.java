@@ -76,9 +76,12 @@ final class RecoveryBlock {
         }
         new FailureLists(at, problems, "failOn", "skipOn").checkOccurrence(implementations);
         ResultTest.check(at, problems, "accept");
-        Transactions.warnOfOneForAll(at, problems);
+        Transactions.checkOneForAll(at, problems);
         ReadOnceTypes.warn(
-                at, problems, "no alternate is tried after an attempt that has read it, unless it can be rewound");
+                at,
+                problems,
+                /* rewinds= */ true,
+                "no alternate is tried after an attempt that has begun, unless the argument can be rewound");
     }
 
     private void checkAttributes() {

@@ -49,6 +49,12 @@ public final class RetryCheck implements Check {
         failures.checkTimeouts();
         failures.checkOccurrence(List.of(subject.guarded()));
         ResultTest.check(subject, problems, "on");
+        if (retry.number("maxRetries") != 0) {
+            Transactions.checkOneForAll(subject, problems);
+        }
+        Units.check(subject.declaration(), problems, "delayUnit", List.of("delay", "maxDelay"));
+        Units.check(subject.declaration(), problems, "durationUnit", List.of("maxDuration"));
+        Units.check(subject.declaration(), problems, "jitterDelayUnit", List.of("jitter"));
         if (problems.wantsHints()) {
             addHints(subject, problems);
         }
@@ -63,9 +69,12 @@ public final class RetryCheck implements Check {
         } else {
             warnOfNoEffect(subject.declaration(), problems);
             warnOfWrites(subject, problems);
-            Transactions.warnOfOneForAll(subject, problems);
             Transactions.warnOfCallersTransaction(subject, problems);
-            ReadOnceTypes.warn(subject, problems, "an attempt that has read it is the last, unless it can be rewound");
+            ReadOnceTypes.warn(
+                    subject,
+                    problems,
+                    /* rewinds= */ true,
+                    "an attempt that has begun is the last, unless the argument can be rewound");
         }
     }
 
@@ -132,9 +141,6 @@ public final class RetryCheck implements Check {
                     "has no effect, because jitterRatio replaces it; remove one of the two");
         }
         BudgetNumbersCheck.warnWithoutBudget(subject, problems);
-        Units.warn(subject, problems, "delayUnit", List.of("delay", "maxDelay"));
-        Units.warn(subject, problems, "durationUnit", List.of("maxDuration"));
-        Units.warn(subject, problems, "jitterDelayUnit", List.of("jitter"));
     }
 
     private static void warnOfWrites(Subject subject, Problems problems) {

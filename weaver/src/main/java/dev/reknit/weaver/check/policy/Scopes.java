@@ -6,6 +6,7 @@ import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
+import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /** Validates the attributes {@code scope} and {@code name}, which several policies share. */
@@ -91,12 +92,14 @@ final class Scopes {
                             + " in other processes; pass an id as the key");
         } else if (array
                 || (keyClass != null
+                        && (keyClass.access() & Opcodes.ACC_ABSTRACT) == 0
                         && "java/lang/Object".equals(keyClass.superName())
                         && keyClass.method("equals", "(Ljava/lang/Object;)Z").isEmpty())) {
-            problems.warning(
+            problems.error(
                     subject,
                     "scope",
                     scope,
+                    null,
                     "gives each object its own limit, because " + type.getClassName()
                             + " has no equals method; pass an id as the key");
         }

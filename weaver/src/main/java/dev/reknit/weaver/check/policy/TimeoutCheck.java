@@ -22,7 +22,7 @@ public final class TimeoutCheck implements Check {
         for (Violation each : numbers.violations()) {
             problems.error(subject.declaration(), each);
         }
-        Units.warn(subject.declaration(), problems, "unit", List.of("value"));
+        Units.check(subject.declaration(), problems, "unit", List.of("value"));
         boolean blocking =
                 !subject.guarded().isAsynchronous() && !subject.guarded().isSuspend();
         if (timeout.isWritten("executor")
@@ -81,10 +81,11 @@ public final class TimeoutCheck implements Check {
                             + " lock what must be exclusive inside the method, or use INTERRUPT");
         }
         Transactions.aroundAllAttempts(subject)
-                .ifPresent(transactional -> problems.warning(
+                .ifPresent(transactional -> problems.error(
                         subject,
                         "mode",
                         found,
+                        null,
                         "runs the attempt on another thread, outside the transaction of " + transactional
                                 + ": its writes are not rolled back when the call fails; use INTERRUPT, or begin"
                                 + " the transaction inside the method"));

@@ -19,7 +19,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of policies that conflict with a transaction which a container begins around the method. Such a transaction
+ * Reports policies that conflict with a transaction which a container begins around the method. Such a transaction
  * surrounds all attempts and belongs to the caller's thread. Its annotation may be on the method, on an overridden
  * method, or on a class or interface, either directly or through a composed annotation.
  */
@@ -31,12 +31,6 @@ final class Transactions {
             "Ljakarta/ejb/TransactionAttribute;",
             "Ljavax/ejb/TransactionAttribute;",
             "Lio/micronaut/transaction/annotation/Transactional;");
-
-    /**
-     * The class whose presence indicates the Spring Boot starter. This class has been released, so every version of the
-     * starter contains it.
-     */
-    private static final String STARTER = "dev/reknit/spring/ReknitAutoConfiguration";
 
     /** The propagation values that run a method without a transaction. */
     private static final Set<String> NONE = Set.of("NOT_SUPPORTED", "NEVER");
@@ -50,25 +44,22 @@ final class Transactions {
         this.index = index;
     }
 
-    /** Warns of a policy that repeats a call within the transaction of the failed attempt. */
-    static void warnOfOneForAll(Subject subject, Problems problems) {
-        if (!problems.wantsHints()) {
-            return;
-        }
+    /** Rejects a policy that repeats a call within the transaction of the failed attempt. */
+    static void checkOneForAll(Subject subject, Problems problems) {
         aroundAllAttempts(subject)
-                .ifPresent(transactional -> problems.warning(
+                .ifPresent(transactional -> problems.error(
                         subject,
                         "makes all attempts in one transaction, that of " + transactional
                                 + ", which a failure may have marked for rollback, so that no later attempt can"
                                 + " commit; give each its own: remove " + transactional
                                 + " and call a transactional method of another bean, or begin the transaction"
-                                + " inside the method"));
+                                + " inside the method; with Spring Boot, add the starter to this module"));
     }
 
     /** Warns of a retried method without a transaction of its own that a transactional method of its class calls. */
     static void warnOfCallersTransaction(Subject subject, Problems problems) {
         MethodModel retried = subject.guarded();
-        if (!hasStarter(subject) || around(subject).isPresent()) {
+        if (!subject.hasStarter() || around(subject).isPresent()) {
             return;
         }
         CodeUses code = new CodeUses(subject.index());
@@ -90,10 +81,7 @@ final class Transactions {
         if (method.isInitializer() || method.isStatic() || method.has(Opcodes.ACC_SYNTHETIC)) {
             return false;
         }
-        return declaration(subject, method)
-                .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))
-                .flatMap(Transactions::nameIfTransactional)
-                .isPresent();
+        return writing(subject, method).isPresent();
     }
 
     /** Returns whether a method calls another of its class, directly or through further methods and lambdas. */
@@ -120,7 +108,7 @@ final class Transactions {
                 && declaration(subject, fallback)
                         .flatMap(Transactions::nameIfTransactional)
                         .isPresent()
-                && hasStarter(subject)) {
+                && subject.hasStarter()) {
             problems.warning(
                     subject,
                     FallbackMethods.ATTRIBUTE,
@@ -133,15 +121,17 @@ final class Transactions {
     // ---- finding the annotation
 
     /**
-     * Like {@link #around}, but returns empty if the Spring Boot starter is present, because the starter gives each
-     * attempt its own transaction.
+     * Like {@link #around}, for a transaction that may write. Returns empty if the Spring Boot starter is present,
+     * because the starter gives each attempt its own transaction.
      */
     static Optional<String> aroundAllAttempts(Subject subject) {
-        return around(subject).filter(any -> !hasStarter(subject));
+        return writing(subject, subject.guarded()).filter(any -> !subject.hasStarter());
     }
 
-    static boolean hasStarter(Subject subject) {
-        return subject.index().find(STARTER).isPresent();
+    private static Optional<String> writing(Subject subject, MethodModel method) {
+        return declaration(subject, method)
+                .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))
+                .flatMap(Transactions::nameIfTransactional);
     }
 
     /** The simple name of the annotation, with its {@code @}; empty if there is no transaction around the method. */

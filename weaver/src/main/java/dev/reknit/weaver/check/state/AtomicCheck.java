@@ -35,7 +35,7 @@ public final class AtomicCheck implements Check {
             problems.error(
                     subject, "lockTimeout", subject.annotation().number("lockTimeout"), "1 or more", "is out of range");
         }
-        Units.warn(subject, problems, "lockTimeoutUnit", List.of("lockTimeout"));
+        Units.check(subject, problems, "lockTimeoutUnit", List.of("lockTimeout"));
         checkNoOtherStatePolicy(subject, method, problems);
         StateWalk walk = StateWalk.captured(subject.types());
         if (subject.annotation().flag("arguments")) {

@@ -28,7 +28,7 @@ public final class BackedUpCheck implements Check {
         for (Violation each : violations) {
             problems.error(subject.declaration(), each);
         }
-        Units.warn(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
+        Units.check(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
         if (subject.hasPolicy("Ldev/reknit/Hedge;")) {
             problems.error(
                     subject,

@@ -47,7 +47,7 @@ public final class DurableCheck {
         checkNumber("every", 0, "0 or more");
         checkNumber("interval", -1, "0 or more, Checkpointed.AUTO");
         checkNumber("keep", 1, "1 or more");
-        Units.warn(at, problems, "intervalUnit", List.of("interval"));
+        Units.check(at, problems, "intervalUnit", List.of("interval"));
         if (checkpointed.text("store").isBlank()) {
             problems.error(
                     at,

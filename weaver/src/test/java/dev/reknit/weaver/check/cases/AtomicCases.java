@@ -45,7 +45,7 @@ final class AtomicCases {
 
         @Atomic(lockTimeoutUnit = ChronoUnit.MILLIS)
         @Expect(
-                "warning: @Atomic.lockTimeoutUnit = MILLIS: is the unit of the default lockTimeout = 10; write lockTimeout as"
+                "error: @Atomic.lockTimeoutUnit = MILLIS: is the unit of the default lockTimeout = 10; write lockTimeout as"
                         + " well")
         void unitAlone() {}
 

@@ -26,8 +26,7 @@ final class BackedUpCases {
         void negative() {}
 
         @BackedUp(value = "report", maxWaitUnit = ChronoUnit.MILLIS)
-        @Expect(
-                "warning: @BackedUp.maxWaitUnit = MILLIS: is the unit of the default maxWait = 60; write maxWait as well")
+        @Expect("error: @BackedUp.maxWaitUnit = MILLIS: is the unit of the default maxWait = 60; write maxWait as well")
         void unit() {}
 
         @BackedUp("*.txt")

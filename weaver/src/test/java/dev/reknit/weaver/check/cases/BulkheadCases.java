@@ -89,7 +89,7 @@ final class BulkheadCases {
         void maxWaitUnit() {}
 
         @Bulkhead(gracePeriodUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @Bulkhead.gracePeriodUnit = SECONDS: is the unit of the default gracePeriod = 10000;"
+        @Expect("error: @Bulkhead.gracePeriodUnit = SECONDS: is the unit of the default gracePeriod = 10000;"
                 + " write gracePeriod as well")
         void gracePeriodUnit() {}
 

@@ -200,17 +200,17 @@ final class CircuitBreakerCases {
         void windowOfOutcomes() {}
 
         @CircuitBreaker(window = BreakerWindow.TIME, windowDurationUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @CircuitBreaker.windowDurationUnit = SECONDS: is the unit of the default"
+        @Expect("error: @CircuitBreaker.windowDurationUnit = SECONDS: is the unit of the default"
                 + " windowDuration = 60000; write windowDuration as well")
         void unitOfWindow() {}
 
         @CircuitBreaker(delayUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @CircuitBreaker.delayUnit = SECONDS: is the unit of the default delay = 5000;"
+        @Expect("error: @CircuitBreaker.delayUnit = SECONDS: is the unit of the default delay = 5000;"
                 + " write delay as well")
         void unitOfDelay() {}
 
         @CircuitBreaker(trialTimeoutUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @CircuitBreaker.trialTimeoutUnit = SECONDS: is the unit of the default"
+        @Expect("error: @CircuitBreaker.trialTimeoutUnit = SECONDS: is the unit of the default"
                 + " trialTimeout = 60000; write trialTimeout as well")
         void unitOfTrialTimeout() {}
     }

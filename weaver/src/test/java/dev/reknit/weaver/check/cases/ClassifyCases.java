@@ -29,7 +29,7 @@ final class ClassifyCases {
 
         @Classify(maxRetryAfterUnit = ChronoUnit.SECONDS)
         @Expect(
-                "warning: @Classify.maxRetryAfterUnit = SECONDS: is the unit of the default maxRetryAfter = 60000; write maxRetryAfter as well")
+                "error: @Classify.maxRetryAfterUnit = SECONDS: is the unit of the default maxRetryAfter = 60000; write maxRetryAfter as well")
         void unitAlone() {}
 
         @Hedge

@@ -206,11 +206,11 @@ final class FallbackCases {
             return "";
         }
 
-        @Fallback(fallbackMethod = "onIo", skipOn = Exception.class)
+        @Fallback(fallbackMethod = "onIo", skipOn = IOException.class)
         @Expect("error: @Fallback.fallbackMethod = \"onIo\": onIo(IOException) takes a failure for which the fallback"
-                + " is not used: applyOn = {java.lang.Throwable}, skipOn = {java.lang.Exception};"
+                + " is not used: applyOn = {java.lang.Exception}, skipOn = {java.io.IOException};"
                 + " change these or the parameter")
-        String skipped() {
+        String skipped() throws IOException {
             return "";
         }
 
@@ -465,7 +465,7 @@ final class FallbackCases {
         }
 
         @Fallback(lastKnownGood = true, maxAgeUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @Fallback.maxAgeUnit = SECONDS: is the unit of the default maxAge = 60; write maxAge as well")
+        @Expect("error: @Fallback.maxAgeUnit = SECONDS: is the unit of the default maxAge = 60; write maxAge as well")
         String unit() {
             return "";
         }

@@ -54,7 +54,7 @@ final class HedgeCases {
         void unnamed() {}
 
         @Hedge(delayUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @Hedge.delayUnit = SECONDS: is the unit of the default delay = 100; write delay as well")
+        @Expect("error: @Hedge.delayUnit = SECONDS: is the unit of the default delay = 100; write delay as well")
         void unit() {}
 
         @Hedge
@@ -79,13 +79,13 @@ final class HedgeCases {
 
     static class InTransactions implements Store {
         @Hedge
-        @Expect("warning: @Hedge: runs its second attempt on another thread, outside the transaction of"
+        @Expect("error: @Hedge: runs its second attempt on another thread, outside the transaction of"
                 + " @Transactional: its writes are not rolled back when the call fails; begin the"
                 + " transaction inside the method")
         void saves() {}
 
         @Hedge
-        @Expect("warning: @Hedge: runs its second attempt on another thread, outside the transaction of"
+        @Expect("error: @Hedge: runs its second attempt on another thread, outside the transaction of"
                 + " @Transactional: its writes are not rolled back when the call fails; begin the"
                 + " transaction inside the method")
         CompletionStage<String> savesLater() {

@@ -43,7 +43,7 @@ final class LockedCases {
         void minHoldOfLeader() {}
 
         @Locked(value = "report", maxWaitUnit = ChronoUnit.MILLIS)
-        @Expect("warning: @Locked.maxWaitUnit = MILLIS: is the unit of the default maxWait = 10; write maxWait as well")
+        @Expect("error: @Locked.maxWaitUnit = MILLIS: is the unit of the default maxWait = 10; write maxWait as well")
         void unit() {}
 
         @LeaderOnly(" ")

@@ -72,8 +72,6 @@ final class RateLimitCases {
         void both() {}
 
         @RateLimit(windowUnit = ChronoUnit.MINUTES)
-        @Expect("warning: @RateLimit.windowUnit = MINUTES: is the unit of the default window = 1;"
-                + " write window as well")
         void windowUnit() {}
 
         @RateLimit(minSpacingUnit = ChronoUnit.MILLIS)

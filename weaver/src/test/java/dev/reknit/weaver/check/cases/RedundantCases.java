@@ -267,7 +267,7 @@ final class RedundantCases {
         @Redundant(from = "mirrors", timeoutUnit = ChronoUnit.SECONDS, delayUnit = ChronoUnit.SECONDS)
         @Expect({
             "warning: @Redundant.timeoutUnit = SECONDS: is the unit of the default timeout = 0; write timeout as well",
-            "warning: @Redundant.delayUnit = SECONDS: is the unit of the default delay = 100; write delay as well"
+            "error: @Redundant.delayUnit = SECONDS: is the unit of the default delay = 100; write delay as well"
         })
         private Mirror moreUnits;
 
@@ -281,7 +281,7 @@ final class RedundantCases {
         private Mirror ranges;
 
         @Redundant(from = "mirrors", ejectionTimeUnit = ChronoUnit.HOURS)
-        @Expect("warning: @Redundant.ejectionTimeUnit = HOURS: is the unit of the default ejectionTime = 30000;"
+        @Expect("error: @Redundant.ejectionTimeUnit = HOURS: is the unit of the default ejectionTime = 30000;"
                 + " write ejectionTime as well")
         private Mirror unit;
 

@@ -109,12 +109,12 @@ final class RetryCases {
         void delayUnit() {}
 
         @Retry(durationUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @Retry.durationUnit = SECONDS: is the unit of the default maxDuration = 180000;"
+        @Expect("error: @Retry.durationUnit = SECONDS: is the unit of the default maxDuration = 180000;"
                 + " write maxDuration as well")
         void durationUnit() {}
 
         @Retry(jitterDelayUnit = ChronoUnit.SECONDS)
-        @Expect("warning: @Retry.jitterDelayUnit = SECONDS: is the unit of the default jitter = 200;"
+        @Expect("error: @Retry.jitterDelayUnit = SECONDS: is the unit of the default jitter = 200;"
                 + " write jitter as well")
         void jitterDelayUnit() {}
 
@@ -361,11 +361,15 @@ final class RetryCases {
     static class InTransactions {
         @Retry
         @Transactional
-        @Expect("warning: @Retry: makes all attempts in one transaction, that of @Transactional, which a"
+        @Expect("error: @Retry: makes all attempts in one transaction, that of @Transactional, which a"
                 + " failure may have marked for rollback, so that no later attempt can commit; give each its"
                 + " own: remove @Transactional and call a transactional method of another bean, or begin the"
-                + " transaction inside the method")
+                + " transaction inside the method; with Spring Boot, add the starter to this module")
         void save() {}
+
+        @Retry
+        @Transactional(Transactional.TxType.NOT_SUPPORTED)
+        void suspended() {}
 
         @Retry
         @Transactional(Transactional.TxType.NEVER)

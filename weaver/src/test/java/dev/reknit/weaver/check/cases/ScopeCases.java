@@ -24,7 +24,7 @@ final class ScopeCases {
         void noKey() {}
 
         @Bulkhead(scope = BreakerScope.KEY)
-        @Expect("warning: @Bulkhead.scope = KEY: gives each object its own limit, because byte[] has no equals method;"
+        @Expect("error: @Bulkhead.scope = KEY: gives each object its own limit, because byte[] has no equals method;"
                 + " pass an id as the key")
         void identity(@Key byte[] key) {}
 

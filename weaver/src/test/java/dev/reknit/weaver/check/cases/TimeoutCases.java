@@ -42,7 +42,7 @@ final class TimeoutCases {
         void noneAtLength() {}
 
         @Timeout(unit = ChronoUnit.SECONDS)
-        @Expect("warning: @Timeout.unit = SECONDS: is the unit of the default value = 1000; write value as well")
+        @Expect("error: @Timeout.unit = SECONDS: is the unit of the default value = 1000; write value as well")
         void unitAlone() {}
     }
 
@@ -84,7 +84,7 @@ final class TimeoutCases {
     static class InTransactions {
         @Timeout(mode = TimeoutMode.DETACH)
         @Transactional
-        @Expect("warning: @Timeout.mode = DETACH: runs the attempt on another thread, outside the"
+        @Expect("error: @Timeout.mode = DETACH: runs the attempt on another thread, outside the"
                 + " transaction of @Transactional: its writes are not rolled back when the call fails; use"
                 + " INTERRUPT, or begin the transaction inside the method")
         void saves() {}
@@ -128,7 +128,8 @@ final class TimeoutCases {
         @Hedge
         @Expect("warning: @Hedge: interrupts the slower attempt, which closes the channel in file for all who use it;"
                 + " open a channel for each call")
-        int twice(ByteBuffer into) throws IOException {
+        int twice() throws IOException {
+            ByteBuffer into = ByteBuffer.allocate(1);
             return file.read(into, position);
         }
     }

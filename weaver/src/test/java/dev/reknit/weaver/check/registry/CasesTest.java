@@ -97,6 +97,7 @@ class CasesTest {
             "Locked.minHoldUnit",
             "RateLimit.onOutage",
             "RateLimit.shared",
+            "RateLimit.windowUnit",
             "Retry.answers",
             "Retry.budget",
             "Retry.callTimeoutUnit",

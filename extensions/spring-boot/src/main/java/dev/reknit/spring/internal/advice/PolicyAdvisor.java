@@ -3,11 +3,9 @@ package dev.reknit.spring.internal.advice;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.SuspendFunction;
 import dev.reknit.runtime.internal.ContainerProxies;
 import dev.reknit.spring.ReknitProperties.Transactions;
-import dev.reknit.spring.SpringCode;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
 import dev.reknit.spring.internal.stores.ContextLifecycle;
 import java.lang.reflect.Method;
@@ -63,7 +61,6 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
     private final Transactions transactions;
     private final MethodInterceptor advice = this::invoke;
     private final Map<MethodClassKey, ProxiedMethod> methods = new ConcurrentHashMap<>();
-    private final Set<Method> reported = ConcurrentHashMap.newKeySet();
     private final Set<Method> steps = ConcurrentHashMap.newKeySet();
     private final Pointcut pointcut = new Guarded(null);
 
@@ -260,13 +257,15 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
                         + " would share one transaction; use a TransactionalOperator in its body, or move"
                         + " the policies to its caller");
             }
-            if ((transactional || async) && !declared.isWoven() && reported.add(method)) {
-
-                SpringCode code =
-                        transactional ? SpringCode.SPRING_TRANSACTION_SHARED : SpringCode.SPRING_ASYNC_NOT_BLOCKING;
-                Environment.system().publish(code.with(target.getName(), method.getName()));
+            if ((transactional || async) && !declared.isWoven()) {
+                throw new IllegalStateException(target.getName() + "." + method.getName() + " is woven by AspectJ, so "
+                        + (transactional
+                                ? "all its attempts would share one transaction; put the policies on the caller, or"
+                                        + " set reknit.transactions = around"
+                                : "its body would be guarded as if it did not block; put the policies on a blocking"
+                                        + " method that it calls, or weave with Reknit's plugin or agent"));
             }
-            if ((transactional || async) && declared.isWoven()) {
+            if (transactional || async) {
                 bodyCheck.accept(method);
                 return true;
             }

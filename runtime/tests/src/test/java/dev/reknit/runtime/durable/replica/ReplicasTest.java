@@ -167,7 +167,7 @@ class ReplicasTest {
 
         assertThatThrownBy(() -> till.add("a", 1))
                 .isInstanceOf(NoMajorityException.class)
-                .hasMessageEndingWith("replica 0: 1; replica 1: 1002; replica 2: 1003");
+                .hasMessageEndingWith("replica 0: answer 1; replica 1: answer 2; replica 2: answer 3");
 
         assertThat(till.contents()).isEqualTo("{}");
     }

@@ -1,0 +1,84 @@
+package dev.reknit.runtime.retry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.Fallback;
+import dev.reknit.RateLimit;
+import dev.reknit.Retry;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.testkit.RecordedEvents;
+import dev.reknit.testkit.ReknitTest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+/** The events and the cost of calls whose attempts consume their arguments. */
+class ArgumentsTest {
+    private static final int CALLS = 20_000;
+
+    @Retry(delay = 2_000, jitter = 0)
+    @RateLimit(1)
+    String limited(Iterator<String> rows) {
+        return rows.next();
+    }
+
+    @Retry(jitter = 0)
+    @Fallback(fallbackMethod = "rest")
+    String save(Iterator<String> rows) throws IOException {
+        throw new IOException(rows.next());
+    }
+
+    String rest(Iterator<String> rows) {
+        return rows.next();
+    }
+
+    @Retry
+    int send(ByteBuffer data, Iterator<String> rows, OutputStream to) {
+        return data.remaining();
+    }
+
+    @Test
+    @ReknitTest
+    void rejectedCall_isRetried(RecordedEvents events) {
+        Iterator<String> rows = List.of("a", "b").iterator();
+
+        assertThat(List.of(limited(rows), limited(rows))).containsExactly("a", "b");
+        assertThat(events.of(Event.AttemptFailed.class)).hasSize(1);
+    }
+
+    @Test
+    @ReknitTest
+    void consumedArgument_retryAndFallbackSayWhyTheyAreWithheld(RecordedEvents events) {
+        assertThatThrownBy(() -> save(List.of("a", "b").iterator())).hasMessage("a");
+
+        assertThat(events.only(Event.GaveUp.class).reason()).contains("argument 1");
+        assertThat(events.all()).extracting(Event::eventCode).contains(RuntimeCode.FALLBACK_WITHHELD);
+    }
+
+    @Test
+    void successfulCalls_allocateNothing() throws Exception {
+        FutureTask<Long> bytes = new FutureTask<>(() -> Math.min(bytesOfCalls(), bytesOfCalls()));
+        // A platform thread, since virtual ones have no counter.
+        new Thread(bytes).start();
+        assertThat(bytes.get()).isLessThan(CALLS);
+    }
+
+    private long bytesOfCalls() {
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        ByteBuffer data = ByteBuffer.allocate(1);
+        Iterator<String> rows = List.of("a").iterator();
+        OutputStream to = OutputStream.nullOutputStream();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < CALLS; i++) {
+            send(data, rows, to);
+        }
+        return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+}
