@@ -96,13 +96,7 @@ public enum SpringCode implements Condition {
             WARN,
             "Feign clients have a circuit breaker without settings, which wraps their exceptions and counts even a 404",
             "",
-            "set spring.cloud.openfeign.circuitbreaker.enabled to false, or configure it under reknit.cloud"),
-    SPRING_RETRY_BODY_UNVERIFIED(
-            "config",
-            WARN,
-            "retry sent with a body from a WebClient filter that may differ from the earlier one",
-            "server",
-            "let the filter supply a body that can be read twice, then add :body to reknit.http.renewed-headers");
+            "set spring.cloud.openfeign.circuitbreaker.enabled to false, or configure it under reknit.cloud");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

@@ -113,7 +113,7 @@ class DeadInstanceTest {
     @ParameterizedTest
     @CsvSource({"lenient,60", "strict,60", "lenient,600", "strict,600"})
     void tenantAddedAfterTheBalancer_isAboutAsGoodAsNoGuard(String mode, int calls) {
-        startWithPause("reknit.http.mode=" + mode);
+        start("reknit.http.mode=" + mode);
 
         int answered = answered(after(header("X-Tenant", TENANT::get)), calls);
 
@@ -127,7 +127,7 @@ class DeadInstanceTest {
     @ParameterizedTest
     @ValueSource(strings = {"lenient", "strict"})
     void filterFailsWithoutTheTenant_isAboutAsGoodAsNoGuard(String mode) {
-        startWithPause("reknit.http.mode=" + mode);
+        start("reknit.http.mode=" + mode);
         WebClient client = after(header("X-Tenant", () -> {
             if (TENANT.get() == null) {
                 throw new IllegalStateException("no tenant");
@@ -139,9 +139,9 @@ class DeadInstanceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"mode=lenient,28,30", "mode=strict,60,60", "renewed-headers=X-Request-Id,60,60"})
+    @CsvSource({"mode=lenient,28,30", "mode=strict,28,30", "renewed-headers=X-Request-Id,60,60"})
     void newIdInEachAttempt_isRetriedIfItMayBeRenewed(String setting, int least, int most) {
-        startWithPause(
+        start(
                 setting.startsWith("mode") ? "reknit.http.enabled=true" : "reknit.http.mode=lenient",
                 "reknit.http." + setting);
         WebClient client = after(header("X-Request-Id", () -> UUID.randomUUID().toString()));
@@ -152,7 +152,7 @@ class DeadInstanceTest {
     @ParameterizedTest
     @ValueSource(strings = {"lenient", "strict"})
     void tokenFromSpringSecurity_answersAllCalls(String mode) {
-        startWithPause("reknit.http.mode=" + mode);
+        start("reknit.http.mode=" + mode);
         WebClient client = after(header("Authorization", () -> {
             Authentication user = SecurityContextHolder.getContext().getAuthentication();
             return user == null ? null : "Bearer " + user.getName();
@@ -164,7 +164,7 @@ class DeadInstanceTest {
     @ParameterizedTest
     @ValueSource(strings = {"lenient", "strict"})
     void retriesOfOneClientArePaused_otherClientsKeepTheirs(String mode) {
-        startWithPause("reknit.http.mode=" + mode);
+        start("reknit.http.mode=" + mode);
         assertThat(answered(after(header("X-Tenant", TENANT::get)), 6)).isLessThanOrEqualTo(3);
 
         assertThat(answered(builder("tenantFirst").build(), CALLS)).isEqualTo(CALLS);
@@ -174,7 +174,7 @@ class DeadInstanceTest {
 
     @Test
     void tokenIsRenewedDuringOneRetry_laterCallsAreRetried() {
-        startWithPause("reknit.http.mode=lenient");
+        start("reknit.http.mode=lenient");
         AtomicInteger version = new AtomicInteger();
         Thread caller = Thread.currentThread();
         WebClient client = after(header("Authorization", () -> {
@@ -189,7 +189,7 @@ class DeadInstanceTest {
 
     @Test
     void requestsNoLongerDiffer_retriesResumeAfterThePause() {
-        startWithPause("reknit.http.mode=lenient");
+        start("reknit.http.mode=lenient");
         AtomicBoolean varies = new AtomicBoolean(true);
         WebClient client = after(
                 header("X-Request-Id", () -> varies.get() ? UUID.randomUUID().toString() : "1"));
@@ -202,8 +202,8 @@ class DeadInstanceTest {
     }
 
     @Test
-    void twoRetriesMeetANewTokenWithoutThePause_laterCallsAreRetried() {
-        start("reknit.http.mode=lenient");
+    void tokenChangesBetweenAttempts_isRetriedIfItMayBeRenewed() {
+        start("reknit.http.mode=lenient", "reknit.http.renewed-headers=Authorization");
         AtomicInteger version = new AtomicInteger();
         Thread caller = Thread.currentThread();
         WebClient client = after(header("Authorization", () -> {
@@ -213,12 +213,7 @@ class DeadInstanceTest {
             return "Bearer " + version;
         }));
 
-        assertThat(answered(client, CALLS)).isEqualTo(CALLS - 2);
-    }
-
-    private void startWithPause(String... settings) {
-        start(Stream.concat(Stream.of(settings), Stream.of("reknit.http.unsent-retries=pause"))
-                .toArray(String[]::new));
+        assertThat(answered(client, CALLS)).isEqualTo(CALLS);
     }
 
     private void start(String... settings) {

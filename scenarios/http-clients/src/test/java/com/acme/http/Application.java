@@ -14,8 +14,8 @@ import org.springframework.context.annotation.Configuration;
 @EnableAutoConfiguration
 class Application {
     /**
-     * Starts an application that guards its clients. Only requests to {@code localhost} have a time limit that a busy
-     * machine could reach.
+     * Starts an application that guards its clients, and retries a PUT. Only requests to {@code localhost} have a time
+     * limit that a busy machine could reach.
      */
     static ConfigurableApplicationContext guarded(Class<?> source, String library, String... properties) {
         List<String> all = new ArrayList<>(List.of(
@@ -23,6 +23,7 @@ class Application {
                 "reknit.http.timeout.value=1m",
                 "reknit.http.retry.delay=1ms",
                 "reknit.http.retry.jitter=0",
+                "reknit.http.retried-writes=idempotent",
                 "reknit.http.servers.localhost.timeout.value=1s",
                 "reknit.http.servers.localhost.retry.call-timeout=1s"));
         all.addAll(List.of(properties));

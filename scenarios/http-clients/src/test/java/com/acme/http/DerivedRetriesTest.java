@@ -72,6 +72,8 @@ class DerivedRetriesTest {
                 library,
                 "reknit.http.mode=strict",
                 "reknit.http.timeout.value=0",
+                "reknit.http.retried-writes=idempotent",
+                "reknit.http.renewed-headers=:body",
                 "reknit.http.retry.delay=1ms",
                 "reknit.http.retry.jitter=0")) {
             derive(Client.template(context));
@@ -140,13 +142,6 @@ class DerivedRetriesTest {
                     "then " + again,
                     "ok [v2, " + again + "]",
                     put(web, request -> ClientRequest.from(request).body(renewed, String.class)));
-        }
-        for (Flux<String> again : List.<Flux<String>>of(Flux.empty(), Flux.error(new IOException("closed")))) {
-            Flux<String> once = Flux.defer(() -> passes.get() == 1 ? whole : again);
-            check(
-                    "then " + again,
-                    "down [v2]",
-                    put(web, request -> ClientRequest.from(request).body(once, String.class)));
         }
     }
 

@@ -2,15 +2,12 @@ package com.acme.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.spring.ReknitHttp;
 import dev.reknit.spring.SpringCode;
 import dev.reknit.testkit.RecordedEvents;
 import java.io.ByteArrayInputStream;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,7 +29,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A body that a filter supplies is retried if it is the same again, however slow it is, and however far it was read. */
+/** A body that a filter supplies may be readable only once, so it is retried only if it is declared as renewed. */
 @Tag("integration")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FilterBodyTest {
@@ -54,76 +51,30 @@ class FilterBodyTest {
     }
 
     @Test
-    void repeatableStream_isRetried() {
-        start();
-        Flux<String> slow = Flux.just("ab").delaySubscription(Duration.ofMillis(1_200));
-
-        assertThat(put(ALL, stream(Flux.just("a", "b"), slow))).isEqualTo("200 [ab, ab]");
-        assertThat(put(ALL, BodyInserters.fromMultipartData("a", "1"))).startsWith("200");
-        assertThat(events.withCode(SpringCode.SPRING_RETRY_BODY_UNVERIFIED)).isEmpty();
-        assertThat(put(1, stream(Flux.just("a", "b"), Flux.just("ab")))).isEqualTo("200 [a, ab]");
-        assertThat(events.withCode(SpringCode.SPRING_RETRY_BODY_UNVERIFIED)).hasSize(1);
-    }
-
-    @Test
-    void spentSource_isNeverSentSilently() {
+    void undeclaredBody_isNotSentAgain() {
         start();
         Iterator<String> source = List.of("a", "b", "c", "d").iterator();
         Flux<String> once = Flux.fromIterable(() -> source);
-        assertThat(put(ALL, stream(once, once))).isEqualTo("502 [abcd]");
-        assertThat(put(ALL, (message, inserting) -> {
-                    message.getHeaders().setContentLength(2);
-                    return stream(Flux.just("ab"), Flux.empty()).insert(message, inserting);
-                }))
-                .isEqualTo("502 [ab]");
-        assertThat(events.withCode(SpringCode.SPRING_RETRY_DIFFERS)).hasSize(2);
-
-        // A single value looks like a renewed token.
         Mono<byte[]> value = Mono.fromCallable(new ByteArrayInputStream(new byte[] {'a'})::readAllBytes);
-        assertThat(put(ALL, BodyInserters.fromPublisher(value, byte[].class))).isEqualTo("200 [a, ]");
-        Mono<String> thenNone = Mono.just("a").filter(any -> requests.get() == 1);
-        assertThat(put(ALL, BodyInserters.fromPublisher(thenNone, String.class)))
-                .isEqualTo("200 [a, ]");
-        assertThat(events.withCode(SpringCode.SPRING_RETRY_BODY_UNVERIFIED)).hasSize(2);
-
-        assertThatThrownBy(() -> put("localhost", ALL, stream(Flux.just("a"), Flux.never())))
-                .hasCauseInstanceOf(TimeoutException.class);
-    }
-
-    @Test
-    void streamThatDiffers_isSentWithAWarning_unlessTheRenewedPartsAreListed() {
-        BodyInserter<?, ? super ClientHttpRequest> salted = stream(Flux.just("salt10", "a"), Flux.just("salt9", "a"));
-        start();
-
-        assertThat(put(ALL, salted)).isEqualTo("200 [salt10a, salt9a]");
-        assertThat(events.withCode(SpringCode.SPRING_RETRY_BODY_UNVERIFIED)).hasSize(1);
-
-        stop();
-        start("reknit.http.renewed-headers=Authorization");
-        Iterator<String> source = List.of("a", "b", "c", "d").iterator();
-        Flux<String> once = Flux.fromIterable(() -> source);
 
         assertThat(put(1, stream(once, once))).isEqualTo("502 [a]");
+        assertThat(put(ALL, BodyInserters.fromPublisher(value, byte[].class))).isEqualTo("502 [a]");
+        assertThat(events.withCode(SpringCode.SPRING_RETRY_DIFFERS)).hasSize(2);
     }
 
     @Test
     void declaredBody_mayDiffer() {
-        start("reknit.http.renewed-headers=*,:body");
+        start("reknit.http.renewed-headers=:body");
 
         assertThat(put(ALL, stream(Flux.just("a", "b"), Flux.just("c")))).isEqualTo("200 [ab, c]");
-        assertThat(events.withCode(SpringCode.SPRING_RETRY_BODY_UNVERIFIED)).isEmpty();
     }
 
     private BodyInserter<?, ? super ClientHttpRequest> stream(Flux<String> first, Flux<String> again) {
         return BodyInserters.fromPublisher(Flux.defer(() -> requests.get() == 1 ? first : again), String.class);
     }
 
-    private String put(long buffers, BodyInserter<?, ? super ClientHttpRequest> body) {
-        return put("127.0.0.1", buffers, body);
-    }
-
     /** Returns the status and the received bodies. The connector answers the first request with 502 after some buffers. */
-    private String put(String host, long buffers, BodyInserter<?, ? super ClientHttpRequest> body) {
+    private String put(long buffers, BodyInserter<?, ? super ClientHttpRequest> body) {
         List<String> received = new CopyOnWriteArrayList<>();
         requests.set(0);
         ClientHttpConnector connector = (method, url, writer) -> {
@@ -142,7 +93,7 @@ class FilterBodyTest {
                         next.exchange(ClientRequest.from(request).body(body).build()))
                 .build()
                 .put()
-                .uri("http://" + host + "/")
+                .uri("http://127.0.0.1/")
                 .exchangeToMono(response -> Mono.just(response.statusCode().value() + " " + received))
                 .block();
     }

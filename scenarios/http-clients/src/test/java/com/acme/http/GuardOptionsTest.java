@@ -53,8 +53,8 @@ class GuardOptionsTest {
 
     @Test
     void onlyDeclaredWritesAreRetried_readsStillAre() {
-        try (ConfigurableApplicationContext context =
-                Application.guarded(Application.class, "jdk", "reknit.http.retried-writes=declared")) {
+        try (ConfigurableApplicationContext context = Application.start(
+                Application.class, "jdk", "reknit.http.enabled=true", "reknit.http.timeout.value=1m")) {
             for (Client each : Client.all(context)) {
                 URI declared = URI.create(server.url(each.path("third/declared")));
 
@@ -73,6 +73,13 @@ class GuardOptionsTest {
     void valueIsUnknown_failsTheStart(String property, String allowed) {
         with(property + "=some")
                 .run(context -> assertThat(context).getFailure().hasMessageContainingAll(property, "some", allowed));
+    }
+
+    @Test
+    void anyHeaderMayBeRenewed_failsTheStart() {
+        with("renewed-headers=*")
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContainingAll("renewed-headers", "list the"));
     }
 
     @ParameterizedTest

@@ -85,7 +85,9 @@ class InvisibleGuardDifferentialTest {
     }
 
     private Map<String, Object> run(String library, String... settings) throws IOException {
-        String[] properties = Stream.concat(Stream.of(settings), Stream.of("retry.delay=1ms", "retry.jitter=0"))
+        String[] properties = Stream.concat(
+                        Stream.of(settings),
+                        Stream.of("retry.delay=1ms", "retry.jitter=0", "retried-writes=idempotent"))
                 .map("reknit.http."::concat)
                 .toArray(String[]::new);
         results.clear();

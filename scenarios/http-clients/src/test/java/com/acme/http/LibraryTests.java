@@ -79,6 +79,7 @@ abstract class LibraryTests {
         context = Application.guarded(
                 Application.class,
                 library,
+                "reknit.http.renewed-headers=Token",
                 "reknit.http.servers[" + recovering.name() + "].timeout.value=1s",
                 "reknit.http.servers[" + deadName() + "].classify.connects-once=true",
                 "reknit.http.servers[" + leftOut.name() + "].enabled=false",

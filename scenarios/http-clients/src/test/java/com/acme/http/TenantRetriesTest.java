@@ -47,6 +47,7 @@ class TenantRetriesTest {
                 "reknit.http.mode=lenient",
                 "reknit.http.retry.jitter=0",
                 "reknit.http.renewed-headers=token",
+                "reknit.http.retried-writes=idempotent",
                 "reknit.http.servers.localhost.mode=strict",
                 "reknit.http.servers.localhost.timeout.value=1m");
     }
@@ -69,12 +70,33 @@ class TenantRetriesTest {
         assertThat(put(builder().filter(filter), server.url("/third"))).isEqualTo("okv1");
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
-                .withPropertyValues("reknit.http.enabled=true", "reknit.http.timeout.value=1m")
+                .withPropertyValues(
+                        "reknit.http.enabled=true",
+                        "reknit.http.timeout.value=1m",
+                        "reknit.http.retried-writes=idempotent")
                 .run(strict -> put(builder().filter(filter), server.url("/third/strict")));
 
         assertThat(sent("/third", "Tenant"))
                 .containsExactly("acme", "acme", "acme")
                 .isEqualTo(sent("/third/strict", "Tenant"));
+    }
+
+    @Test
+    void filterHasADefaultTenant_strictModeSendsNoRequestForIt() {
+        WebClient.Builder builder = builder().filter(edit(request -> request.header("Tenant", tenant())));
+        TENANT.set("acme");
+        try {
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
+                    .withPropertyValues("reknit.http.enabled=true", "reknit.http.timeout.value=1m")
+                    .run(strict -> assertThatThrownBy(
+                                    () -> Client.of("web", builder.build()).get(server.url("/503")))
+                            .hasMessageContaining("503"));
+        } finally {
+            TENANT.remove();
+        }
+
+        assertThat(sent("/503", "Tenant")).containsExactly("acme");
     }
 
     @Test

@@ -59,7 +59,7 @@ class TimedOutWritesTest {
                 "reknit.http.retry.max-retries=1",
                 "reknit.http.retry.pause-when-futile=false",
                 "reknit.http.bulkhead.enabled=false",
-                "reknit.http.renewed-headers=*",
+                "reknit.http.retried-writes=idempotent",
                 "spring.http.clients.read-timeout=" + ofClient,
                 "spring.http.client.read-timeout=" + ofClient,
                 "spring.http.reactiveclient.read-timeout=" + ofClient)) {

@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
 @Tag("integration")
 class TokenRequestTest {
     @Test
-    void filterFetchesAToken_retryLacksItsCredentials() {
+    void filterFetchesAToken_callerGetsTheResponseToItsOwnRequest() {
         List<String> sent = new CopyOnWriteArrayList<>();
         ClientRequest token = ClientRequest.create(HttpMethod.GET, URI.create("http://shop.invalid/token"))
                 .header("Secret", "key")
@@ -45,15 +45,15 @@ class TokenRequestTest {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
                 .withPropertyValues("reknit.http.enabled=true", "reknit.http.timeout.value=1m")
-                .run(strict -> ReknitHttp.guard(builder)
-                        .build()
-                        .get()
-                        .uri("http://shop.invalid/stock")
-                        .retrieve()
-                        .toBodilessEntity()
-                        .block());
+                .run(strict -> assertThatThrownBy(ReknitHttp.guard(builder)
+                                .build()
+                                .get()
+                                .uri("http://shop.invalid/stock")
+                                .retrieve()
+                                .toBodilessEntity()::block)
+                        .hasMessageStartingWith("503"));
 
-        assertThat(sent).containsExactly("/token key", "/stock null", "/stock null");
+        assertThat(sent).containsExactly("/token key", "/stock null");
     }
 
     @Test

@@ -37,15 +37,12 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
      * @param renewed the headers that do not depend on the thread, so that a filter omits them on purpose
      */
     ClientRequest complete(ClientRequest retry, Set<String> renewed) {
-        return complete(retry, renewed, hasSameHost(retry) ? request : unbalanced(request));
-    }
-
-    private ClientRequest complete(ClientRequest retry, Set<String> renewed, ClientRequest portable) {
         if (!server(retry).equals(server(request))
                 || !retry.method().equals(request.method())
                 || !Objects.equals(retry.url().getRawPath(), request.url().getRawPath())) {
             return retry;
         }
+        ClientRequest portable = hasSameHost(retry) ? request : unbalanced(request);
         Map<String, List<String>> allowed = GuardedRequestFactory.copy(portable.headers());
         ClientRequest.Builder completed = ClientRequest.from(retry);
         request.headers().forEach((name, values) -> {
@@ -60,12 +57,6 @@ record FirstRequest(ClientRequest request, boolean hasReplacedBody) {
             }
         });
         return completed.build();
-    }
-
-    /** Returns the name of a header that a completed retry still lacks; null if there is none. */
-    @Nullable
-    String missing(ClientRequest retry, Set<String> renewed) {
-        return new FirstRequest(complete(retry, renewed, request), false).difference(retry, false, renewed);
     }
 
     boolean isBalanced() {

@@ -3,9 +3,7 @@ package dev.reknit.spring.internal.http;
 import dev.reknit.Verdict;
 import dev.reknit.runtime.Environment;
 import dev.reknit.spring.SpringCode;
-import dev.reknit.spring.internal.settings.HttpSettings;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,9 +31,8 @@ import reactor.util.context.ContextView;
  * <p>Whether a body is a stream becomes known only within an attempt. The guard's call then ends, so that neither its
  * time limits nor its retries apply, and the exchange continues under a watch for silence.
  *
- * <p>A response is either delivered or released, and only by this class. If retries are compared with the
- * {@link FirstRequest}, a failed response stays open until the next request is sent, because the caller gets it if
- * that request is withheld.
+ * <p>A response is either delivered or released, and only by this class. A failed response stays open until the
+ * next request is sent, because the caller gets it if that request differs from the {@link FirstRequest}.
  */
 final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>> {
     private static final String ON_DROPPED = "reactor.onErrorDropped.local";
@@ -54,7 +51,6 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     private final ExchangeFunction next;
     private final ContextView context;
     private final RecordedBody body;
-    private final boolean compares;
     private final Environment environment = Environment.current();
     private volatile @Nullable Pass latest;
     private volatile @Nullable FirstRequest first;
@@ -70,7 +66,6 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         this.next = next;
         this.context = context;
         this.body = new RecordedBody(request.body());
-        this.compares = !call.guard.renewedHeaders().contains(HttpSettings.ANY_HEADER);
     }
 
     Mono<ClientResponse> start() {
@@ -115,17 +110,16 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
     @Override
     public @Nullable String requestRetry(Verdict verdict, @Nullable Throwable failure) {
         Pass pass = latest;
-        if (compares && (pass == null || pass.sent.get() != 1)) {
+        if (pass == null || pass.sent.get() != 1) {
             return DIFFERS;
         }
         FirstRequest original = first;
         if (original != null
-                && call.guard.pausesUnsentRetries()
                 && original.isBalanced()
                 && call.unsentRetries.isPaused(call.server, original.kind(request))) {
             return PAUSED;
         }
-        if (pass != null && failure != null) {
+        if (failure != null) {
             pass.judged = failure; // That of a timeout is not the attempt's own.
         }
         return super.requestRetry(verdict, failure);
@@ -164,12 +158,6 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         private final AtomicInteger sent = new AtomicInteger();
         private final ClientRequest copy;
 
-        /** The last earlier pass that has read a filter's body. The caller gets its outcome if this one is aborted. */
-        private final @Nullable Pass streamed;
-
-        /** The last body that a filter has supplied in this pass; null for none. */
-        private volatile @Nullable FilterBody supplied;
-
         /** The pass before this one, until it is discarded. */
         private volatile @Nullable Pass previous;
 
@@ -184,7 +172,6 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
 
         private Pass(@Nullable Pass previous) {
             this.previous = previous;
-            streamed = previous == null || previous.progress() != null ? previous : previous.streamed;
             ClientRequest.Builder builder = ClientRequest.from(request).attribute(HttpCall.ATTEMPT, this);
             if (!request.body().equals(BodyInserters.empty())) {
                 PublisherWatch upload = new PublisherWatch(call, call.guard.streamNanos());
@@ -194,11 +181,6 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         private void begin() {
-            FirstRequest original = first;
-            boolean mayBeWithheld = compares || (original != null && (original.isBalanced() || body.isEdited()));
-            if (!mayBeWithheld) {
-                discardPrevious();
-            }
             var unused = Mono.defer(() -> next.exchange(copy))
                     .doOnSubscribe(subscription::set)
                     .contextWrite(Context.of(context).put(ON_DROPPED, (Consumer<Throwable>) this::dropped))
@@ -212,10 +194,8 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         /** Sends a request that has passed all filters, unless it is a retry that may be for another tenant. */
-        Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction connector) {
+        Mono<ClientResponse> send(ClientRequest filtered, ExchangeFunction client) {
             boolean replacesBody = !filtered.body().equals(copy.body());
-            boolean comparesBody = replacesBody && !call.guard.renewedHeaders().contains(":body");
-            ExchangeFunction client = comparesBody ? each -> connector.exchange(withComparedBody(each)) : connector;
             if (sent.getAndIncrement() > 0) {
                 return client.exchange(filtered);
             }
@@ -241,7 +221,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         /** Records whether a retry has made use of the instance that a load balancer has selected, if any. */
         private void recordTurn(boolean isSent) {
             FirstRequest original = first;
-            if (original == null || !hasUsedTurn || !call.guard.pausesUnsentRetries()) {
+            if (original == null || !hasUsedTurn) {
                 return;
             }
             if (isSent) {
@@ -251,28 +231,11 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             }
         }
 
-        private ClientRequest withComparedBody(ClientRequest filtered) {
-            FilterBody.Progress earlier = streamed == null ? null : streamed.progress();
-            Runnable warning = () -> environment.publish(SpringCode.SPRING_RETRY_BODY_UNVERIFIED.with(call.server));
-            return ClientRequest.from(filtered)
-                    .body((message, inserting) -> {
-                        FilterBody compared = new FilterBody(message, body, earlier, warning);
-                        supplied = compared;
-                        return filtered.body().insert(compared, inserting);
-                    })
-                    .build();
-        }
-
-        private FilterBody.@Nullable Progress progress() {
-            return supplied == null ? null : supplied.progress;
-        }
-
         private @Nullable String difference(FirstRequest original, ClientRequest retry, boolean replacesBody) {
             if (body.outdated || (body.isEdited() && !original.hasSameHost(retry))) {
                 return ":body";
             }
-            Set<String> renewed = call.guard.renewedHeaders();
-            return compares ? original.difference(retry, replacesBody, renewed) : original.missing(retry, renewed);
+            return original.difference(retry, replacesBody, call.guard.renewedHeaders());
         }
 
         /** Ends the call with the outcome of an earlier pass. */
@@ -298,16 +261,11 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             }
             if (discarded) {
                 discard();
-            } else if (before != null && compares) {
+            } else if (before != null) {
                 withhold(before, DIFFERS); // A filter has failed or answered by itself, perhaps for lack of the tenant.
             } else if (executed != null && HttpCall.failsPrecondition(attempt, seen)) {
-                discardPrevious();
                 withhold(executed, HttpCall.OWN_CONFLICT);
-            } else if (streamed != null && supplied != null && supplied.isAborted) {
-                environment.publish(SpringCode.SPRING_RETRY_DIFFERS.with(call.server, ":body"));
-                withhold(streamed, READ_ONCE);
             } else {
-                discardPrevious();
                 boolean unused = thrown == null ? answered.complete(true) : answered.completeExceptionally(thrown);
                 report(seen instanceof ClientResponse open ? new Unreleased(open) : seen);
             }
@@ -328,8 +286,6 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             if (before != null) {
                 if (call.isUncertain(before.attempt)) {
                     uncertain = before;
-                }
-                if (before.equals(uncertain) || before.equals(streamed)) {
                     before.save();
                 }
                 before.discard();

@@ -28,7 +28,7 @@ final class RecordedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> source;
 
     /** Whether the source has been read. */
-    volatile boolean started;
+    private volatile boolean started;
 
     /** The arguments with which the filters of the first attempt have added to the form. */
     private final List<List<Object>> additions = new CopyOnWriteArrayList<>();

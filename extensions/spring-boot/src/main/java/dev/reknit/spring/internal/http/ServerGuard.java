@@ -44,7 +44,6 @@ import org.springframework.util.ClassUtils;
  * @param isThrottled whether the {@link RetryThrottle} applies
  * @param isDeclaredIdempotent whether the request or the settings say so, and not only the HTTP method
  * @param retriesUndeclaredWrites whether a PUT or DELETE that may have been executed is retried without that
- * @param pausesUnsentRetries whether {@link UnsentRetries} applies
  * @param renewedHeaders the parts of a request that the filters of a {@code WebClient} may change in a retry
  */
 record ServerGuard(
@@ -57,7 +56,6 @@ record ServerGuard(
         boolean isThrottled,
         boolean isDeclaredIdempotent,
         boolean retriesUndeclaredWrites,
-        boolean pausesUnsentRetries,
         Set<String> renewedHeaders) {
     /** The size of the largest request body that is no upload. */
     static final int MAX_SMALL_BYTES = 1 << 20;
@@ -144,8 +142,7 @@ record ServerGuard(
                 lenient && retry != null && retry.pauseWhenFutile() && !retry.awaitRecovery(),
                 Boolean.TRUE.equals(declared),
                 HttpSettings.retriesUndeclaredWrites(inForce),
-                HttpSettings.pausesUnsentRetries(inForce),
-                HttpSettings.renewedHeaders(inForce, variant.configuration));
+                HttpSettings.renewedHeaders(inForce));
     }
 
     private static PolicySettings<?>[] policies(

@@ -36,9 +36,6 @@ public final class HttpSettings {
     /** The key of the parts of a request that a filter may change in a retry. */
     private static final String RENEWED_HEADERS = OF_STARTER + "renewedHeaders";
 
-    /** Among the renewed headers, allows any change. */
-    public static final String ANY_HEADER = "*";
-
     /** The beginning of the key of a mode, which ends with the name of the configuration. */
     private static final String MODE_OF = OF_STARTER + "mode.";
 
@@ -99,7 +96,7 @@ public final class HttpSettings {
     static List<Setting> inherited(List<Setting> settings) {
         retriesUndeclaredWrites(settings);
         hasAllMeters(settings);
-        pausesUnsentRetries(settings);
+        renewedHeaders(settings);
         List<Setting> copies = new ArrayList<>();
         for (String name : configurations(settings)) {
             String prefix = Defaults.CONFIGS + name + "/";
@@ -141,29 +138,28 @@ public final class HttpSettings {
     }
 
     /** Returns the parts of a request that may differ in a retry, in a set that ignores case. */
-    public static Set<String> renewedHeaders(List<Setting> settings, String configuration) {
-        // Filters belong to a client, so making one server strict does not make them any safer.
-        boolean lenient = isLenient(settings, ALL) || isLenient(settings, configuration);
-        String listed = find(settings, RENEWED_HEADERS).map(Setting::value).orElse(lenient ? "" : ANY_HEADER);
+    public static Set<String> renewedHeaders(List<Setting> settings) {
         Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         names.addAll(TRACE_HEADERS);
-        names.addAll(List.of(StringUtils.tokenizeToStringArray(listed, ",")));
+        find(settings, RENEWED_HEADERS).ifPresent(listed -> {
+            names.addAll(List.of(StringUtils.tokenizeToStringArray(listed.value(), ",")));
+            if (names.contains("*")) {
+                throw new SettingException(
+                        listed,
+                        "would let a retry act for another tenant; list the headers that are new in each attempt");
+            }
+        });
         return names;
     }
 
     /** Returns whether a PUT or DELETE counts as idempotent without a declaration. */
     public static boolean retriesUndeclaredWrites(List<Setting> settings) {
-        return hasDefault(settings, "retriedWrites", "idempotent", "declared");
+        return !hasDefault(settings, "retriedWrites", "declared", "idempotent");
     }
 
     /** Returns whether the disabled policies of a server have meters too. */
     public static boolean hasAllMeters(List<Setting> settings) {
         return hasDefault(settings, "meters", "all", "active");
-    }
-
-    /** Returns whether retries are paused after some have passed a load balancer without being sent. */
-    public static boolean pausesUnsentRetries(List<Setting> settings) {
-        return !hasDefault(settings, "unsentRetries", "continue", "pause");
     }
 
     private static boolean hasDefault(List<Setting> settings, String property, String byDefault, String other) {

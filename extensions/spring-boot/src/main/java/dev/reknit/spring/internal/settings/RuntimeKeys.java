@@ -131,13 +131,7 @@ public final class RuntimeKeys {
     private @Nullable String ofHttp(List<String> elements) {
         if (elements.size() < 2 || List.of("renewed", "retried", "unsent").contains(elements.get(0))) {
             String property = among(
-                    List.of(
-                            Key.ENABLED,
-                            HttpSettings.MODE,
-                            "renewedHeaders",
-                            "retriedWrites",
-                            "unsentRetries",
-                            "meters"),
+                    List.of(Key.ENABLED, HttpSettings.MODE, "renewedHeaders", "retriedWrites", "meters"),
                     elements,
                     "http");
             return switch (property) {
