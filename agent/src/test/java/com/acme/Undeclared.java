@@ -1,13 +1,11 @@
 package com.acme;
 
-import dev.reknit.Classify;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
-import dev.reknit.runtime.classify.HttpFailures;
 
-/** A retried method that calls an HTTP method whose idempotency is not declared. */
+/** A retried method that does not declare its idempotency, and calls a non-idempotent one. */
 public class Undeclared {
-    @Retry
-    @Classify(HttpFailures.class)
+    @Idempotent(false)
     static String inner() {
         return "ran";
     }

@@ -28,7 +28,10 @@ import java.time.temporal.ChronoUnit;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE, ElementType.FIELD})
 public @interface Classify {
-    /** The classifiers; the first verdict wins. Example: {@code HttpFailures.class}. */
+    /**
+     * The classifiers; the first verdict wins. {@code @Resilient} and pools classify HTTP after these, unless one of
+     * them overrides {@link Classifier#isIdempotent}. Example: {@code SqlFailures.class}.
+     */
     Class<? extends Classifier>[] value() default {};
 
     /**
@@ -48,10 +51,10 @@ public @interface Classify {
     boolean causes() default false;
 
     /**
-     * Declares that the client does not follow redirects, reconnect or retry by itself. A failure to connect, or status
-     * 408 or 429, then proves that no request was executed, so even a call that is not idempotent can be retried.
-     * Without this attribute, a deprecated search for the client's settings decides.
-     * Example: {@code connectsOnce = true}.
+     * Declares that the call makes a single request or transaction, on one connection, with a client that does not
+     * follow redirects, reconnect or retry by itself. A refused connection, status 429 or a deadlock then proves that
+     * the call had no effect, so even a call that is not idempotent can be repeated. So does the rejection of an inner
+     * call with {@code @Idempotent(false)}, which counts as that request. Example: {@code connectsOnce = true}.
      */
     boolean connectsOnce() default false;
 

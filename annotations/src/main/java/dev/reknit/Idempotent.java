@@ -15,14 +15,15 @@ import java.lang.annotation.Target;
  * Receipt charge(long cents) throws IOException { ... }
  * }</pre>
  *
- * <p>A call that is not idempotent is never hedged. It is retried or failed over only after a failure that shows that
- * it was not executed, such as a refused connection. The method should therefore make a single remote call.
+ * <p>A method that is declared {@code @Idempotent(false)} takes effect at most once. It is never hedged. It is retried
+ * or failed over if its own policies have kept it from starting. Once its body has begun, that requires
+ * {@link Classify#connectsOnce()}, and a failure that shows that its single request was not executed.
  *
  * <p>Once such a call has started, the calls around it are not repeated either, unless they are declared idempotent.
  *
- * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. {@code HttpFailures}
- * reads the HTTP method from a request among the arguments or in the result, or from the annotation of a client
- * interface; the build warns of a method that has none of these. The annotation goes in the same places as
+ * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. {@code @Resilient},
+ * pools and {@code HttpFailures} read the HTTP method from a request among the arguments, or from the annotation of a
+ * client interface. The build rejects a repeated HTTP call that has neither. The annotation goes in the same places as
  * {@link Classify}.
  */
 @Documented

@@ -25,7 +25,7 @@ import java.time.temporal.ChronoUnit;
  * is then tried again. No more than {@link #maxEjectedPercent()} of the instances are ejected at once. When all fail,
  * the caller gets an {@link AllInstancesFailedException} that carries every failure. {@link Classify} and
  * {@link Idempotent}, on the field or on a method of its interface, determine what counts as a failure and whether a
- * call may be sent again.
+ * call may be sent again. Like {@code @Resilient}, a pool classifies HTTP calls by default.
  *
  * <p><b>On a method</b>, {@link #alternates()} names alternative implementations, and {@link #accept()} a test of the
  * result: a recovery block (Randell, <cite>System structure for software fault tolerance</cite>, 1975). They are tried

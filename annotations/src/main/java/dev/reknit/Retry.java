@@ -173,9 +173,6 @@ public @interface Retry {
      * against {@link #maxRetries()} only if the callee has answered another call since the previous attempt. A
      * rejection or a request to retry later never counts, and {@link CircuitBreakerOpenException} is retried even if
      * {@link #abortOn()} lists it.
-     *
-     * <p>If a call within a non-idempotent method is rejected, the method is retried only if that call is itself
-     * {@code @Idempotent(false)}.
      */
     boolean awaitRecovery() default false;
 

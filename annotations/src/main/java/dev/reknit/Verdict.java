@@ -20,7 +20,7 @@ public record Verdict(boolean failure, Repeat repeat, Duration delay) {
     /** A failure that would recur in another attempt, such as HTTP 501. */
     public static final Verdict PERMANENT = new Verdict(true, Repeat.NEVER, Duration.ZERO);
 
-    /** A failure that shows that the call was never executed, such as a refused connection. */
+    /** A failure that shows that the request was never executed, such as a refused connection. */
     public static final Verdict NOT_EXECUTED = new Verdict(true, Repeat.ALWAYS, Duration.ZERO);
 
     /** A healthy callee rolled the call back and expects a retry, as after a deadlock. */
@@ -37,7 +37,10 @@ public record Verdict(boolean failure, Repeat repeat, Duration delay) {
         IF_DECLARED_IDEMPOTENT,
         /** The call is repeated only if it is {@linkplain Idempotent idempotent}, by its declaration or by default. */
         IF_IDEMPOTENT,
-        /** The call can always be repeated, because it had no effect. */
+        /**
+         * The request had no effect. The call is repeated if it is idempotent, or if {@link Classify#connectsOnce()}
+         * declares that it makes no other request.
+         */
         ALWAYS
     }
 

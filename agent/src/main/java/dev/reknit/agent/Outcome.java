@@ -103,9 +103,7 @@ final class Outcome {
     }
 
     private static boolean isAlwaysLogged(@Nullable WeaveCode code) {
-        return code == WeaveCode.IDEMPOTENCY_UNDECLARED
-                || code == WeaveCode.HTTP_CLASSIFIER_MISSING
-                || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
+        return code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
                 || code == WeaveCode.REST_CLIENT_UNGUARDED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.NESTED_CALL_NOT_ATOMIC

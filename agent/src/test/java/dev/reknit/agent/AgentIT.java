@@ -190,7 +190,6 @@ class AgentIT {
                 .ok();
 
         assertThat(result.errors())
-                .containsOnlyOnce("code=IDEMPOTENCY_UNDECLARED class=com.acme.Undeclared member=inner()")
                 .containsOnlyOnce("code=REPEAT_MAY_BE_WITHHELD class=com.acme.Undeclared member=main(String[])")
                 .contains("add @Idempotent");
     }

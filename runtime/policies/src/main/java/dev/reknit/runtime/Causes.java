@@ -28,10 +28,6 @@ final class Causes {
     /** Limits the length of a cause chain, since causes may form a cycle. */
     static final int MAX_DEPTH = 20;
 
-    /** The exception classes that {@link #connectsOnce} accepts, with their subclasses. */
-    private static final Set<String> CONNECT_ONCE =
-            Set.of("java.sql.SQLException", "io.grpc.StatusException", "io.grpc.StatusRuntimeException");
-
     private Causes() {}
 
     /** Returns a failure and its causes, outermost first. An error or an exhausted pool ends the chain. */
@@ -103,7 +99,7 @@ final class Causes {
     }
 
     /** Returns whether an exception, regardless of its causes, is a failure to open a connection. */
-    static boolean failsToConnect(Throwable failure) {
+    private static boolean failsToConnect(Throwable failure) {
         return failure instanceof ConnectException
                 || failure instanceof UnknownHostException
                 || failure instanceof NoRouteToHostException
@@ -112,19 +108,6 @@ final class Causes {
                         && "connect timed out".equalsIgnoreCase(failure.getMessage()))
                 || (failure instanceof IOException
                         && failure.getClass().getName().endsWith("ConnectTimeoutException"));
-    }
-
-    /**
-     * Returns whether an exception comes from a client whose contract rules out an unreported earlier request. A
-     * JDBC driver's reconnection shows in {@link #followsRequest}, and gRPC has no redirects.
-     */
-    static boolean connectsOnce(Throwable failure) {
-        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-            if (CONNECT_ONCE.contains(type.getName())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Returns whether an exception reports an unknown outcome, a lost connection, or a failure to replace one. */

@@ -15,14 +15,12 @@ import dev.reknit.runtime.client.HttpTypes;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.client.ReadsHttp;
 import dev.reknit.runtime.client.RequestMethods;
-import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Redaction;
-import dev.reknit.runtime.repeat.CallMarks;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
 import dev.reknit.runtime.time.Nanos;
@@ -34,11 +32,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +48,6 @@ public final class Classification {
     // - Is it a failure, and may it be repeated? See verdict().
     // - How do policies count and describe it? See isNeutral(), status() and asksForTooLong().
     // - Is the call idempotent? See permits() and idempotency().
-    // - Can a verdict of "not executed" be trusted? See unconfirmedConnections() and mayHideRedirect().
     // - Do the exception lists of a policy select it? See matches() and excludes().
     // - Does a discarded result hold a resource? See resource().
     //
@@ -64,6 +59,8 @@ public final class Classification {
     // - Causes.members(): if a pool (a redundant field) is exhausted, the failures of the instances that it has tried.
     // - Causes.retriedBefore(): if a circuit breaker has rejected a retry, the failures of the earlier attempts.
     // - ResultRejectedException.result(): a result that was classified as failed.
+
+    private static final Duration DEFAULT_MAX_RETRY_AFTER = Duration.ofMinutes(1);
 
     /** The classification for a method without settings. */
     public static final Classification DEFAULT = new Classification();
@@ -90,8 +87,11 @@ public final class Classification {
     /** The declared idempotency; null if it is not declared. */
     private final @Nullable Boolean idempotent;
 
-    /** Whether one of the classifiers is for HTTP. */
+    /** Whether a call is idempotent only if its HTTP method is known to be. */
     private final boolean readsHttp;
+
+    /** Whether the last classifier is {@link HttpOutcomes}. */
+    private final boolean readsHttpOutcomes;
 
     /** The value of {@link Classify#connectsOnce}. */
     private final boolean connectsOnce;
@@ -109,46 +109,60 @@ public final class Classification {
         matchesCauses = false;
         closesDiscarded = true;
         inspectsResults = false;
-        maxRetryAfter = Duration.ofMinutes(1); // the default of maxRetryAfter
+        maxRetryAfter = DEFAULT_MAX_RETRY_AFTER;
         limitsRetryAfter = true;
         readsHttp = false;
+        readsHttpOutcomes = false;
         connectsOnce = false;
         effect = Effect.NONE;
         site = null;
         idempotent = null;
     }
 
+    /** Takes null for an absent {@link Classify}, since synthesizing one would slow down the first call. */
     private Classification(
             Guarded method,
-            Classify classify,
+            @Nullable Classify classify,
             @Nullable Idempotent declared,
             @Nullable Retry retryWithAnswers,
-            boolean limitsRetryAfter) {
+            boolean limitsRetryAfter,
+            boolean impliesHttp) {
         site = method.site();
-        if (classify.maxRetryAfter() < 0) {
+        if (classify != null && classify.maxRetryAfter() < 0) {
             throw new IllegalArgumentException(
                     "Classify.maxRetryAfter = " + classify.maxRetryAfter() + " on " + site + "; allowed: 0 or more");
         }
-        classifiers =
-                Arrays.stream(classify.value()).map(Classification::create).toArray(Classifier[]::new);
-        failIf = OutcomePredicate.of(method, "failIf", classify.failIf());
-        retryIf = OutcomePredicate.of(method, "retryIf", classify.retryIf());
+        classifiers = classifiers(method, classify, impliesHttp);
+        failIf = classify == null ? null : OutcomePredicate.of(method, "failIf", classify.failIf());
+        retryIf = classify == null ? null : OutcomePredicate.of(method, "retryIf", classify.retryIf());
         listedAnswers = retryWithAnswers == null
                 ? null
                 : new FailureMatcher(retryWithAnswers.retryOn(), retryWithAnswers.answers());
-        matchesCauses = classify.causes();
-        closesDiscarded = classify.closeDiscarded();
-        maxRetryAfter = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
+        matchesCauses = classify != null && classify.causes();
+        closesDiscarded = classify == null || classify.closeDiscarded();
+        connectsOnce = classify != null && classify.connectsOnce();
+        maxRetryAfter = classify == null
+                ? DEFAULT_MAX_RETRY_AFTER
+                : Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
         this.limitsRetryAfter = limitsRetryAfter;
         idempotent = declared == null ? null : declared.value();
-        readsHttp = Arrays.stream(classifiers).anyMatch(ReadsHttp.class::isInstance);
-        connectsOnce = classify.connectsOnce();
-        effect = effectOf(idempotent, classifiers);
         Class<?> value = method.valueType();
-        inspectsResults = value != Void.class
-                && ((failIf != null && failIf.inspects(value))
-                        || (retryIf != null && retryIf.inspects(value))
-                        || Arrays.stream(classifiers).anyMatch(each -> classifiesResults(each, value)));
+        boolean inspects = (failIf != null && failIf.inspects(value)) || (retryIf != null && retryIf.inspects(value));
+        boolean hasHttpClassifier = false;
+        boolean isDecidedPerCall = false;
+        for (Classifier each : classifiers) {
+            inspects |= value != Void.class && classifiesResults(each, value);
+            hasHttpClassifier |= each instanceof ReadsHttp;
+            isDecidedPerCall |= decidesIdempotency(each);
+        }
+        inspectsResults = inspects && value != Void.class;
+        readsHttp = hasHttpClassifier;
+        readsHttpOutcomes = classifiers.length > 0 && classifiers[classifiers.length - 1] instanceof HttpOutcomes;
+        if (idempotent != null) {
+            effect = idempotent ? Effect.NONE : Effect.MARKS;
+        } else {
+            effect = isDecidedPerCall ? Effect.DEPENDS : Effect.NONE;
+        }
     }
 
     /**
@@ -167,15 +181,30 @@ public final class Classification {
             @Nullable Idempotent idempotent,
             @Nullable Retry retryWithAnswers,
             boolean limitsRetryAfter) {
-        if (classify == null && idempotent == null && retryWithAnswers == null) {
-            return DEFAULT;
+        boolean impliesHttp = method.isPooled() || PlanBuilder.isResilient(method);
+        return classify == null && idempotent == null && retryWithAnswers == null && !impliesHttp
+                ? DEFAULT
+                : new Classification(method, classify, idempotent, retryWithAnswers, limitsRetryAfter, impliesHttp);
+    }
+
+    /**
+     * Creates the named classifiers. If HTTP is implied, adds the default classifier after them, unless one of them
+     * already reads the requests.
+     */
+    private static Classifier[] classifiers(Guarded method, @Nullable Classify classify, boolean impliesHttp) {
+        List<Classifier> all = new ArrayList<>();
+        boolean readsRequests = false;
+        if (classify != null) {
+            for (Class<? extends Classifier> each : classify.value()) {
+                Classifier named = create(each);
+                all.add(named);
+                readsRequests |= decidesIdempotency(named);
+            }
         }
-        return new Classification(
-                method,
-                classify != null ? classify : SyntheticAnnotation.of(Classify.class, Map.of()),
-                idempotent,
-                retryWithAnswers,
-                limitsRetryAfter);
+        if (impliesHttp && !readsRequests) {
+            all.add(HttpOutcomes.of(method));
+        }
+        return all.toArray(new Classifier[0]);
     }
 
     /** Returns the container's instance of a classifier, or else a new one. */
@@ -197,21 +226,14 @@ public final class Classification {
         }
     }
 
-    /**
-     * Decides whether calls keep their enclosing calls from being repeated. That holds for a call that is declared not
-     * idempotent; without a declaration, a classifier may decide per call.
-     */
-    private static Effect effectOf(@Nullable Boolean idempotent, Classifier[] classifiers) {
-        if (idempotent != null) {
-            return idempotent ? Effect.NONE : Effect.MARKS;
-        }
-        boolean decidedPerCall = Arrays.stream(classifiers)
-                .anyMatch(each -> overridesDefault(each, "isIdempotent", Method.class, List.class));
-        return decidedPerCall ? Effect.DEPENDS : Effect.NONE;
+    private static boolean decidesIdempotency(Classifier classifier) {
+        return !(classifier instanceof HttpOutcomes)
+                && overridesDefault(classifier, "isIdempotent", Method.class, List.class);
     }
 
     private static boolean classifiesResults(Classifier classifier, Class<?> value) {
-        return overridesDefault(classifier, "classifyResult", Object.class) && classifier.inspects(value);
+        return (classifier instanceof HttpOutcomes || overridesDefault(classifier, "classifyResult", Object.class))
+                && classifier.inspects(value);
     }
 
     /** Returns whether a classifier overrides a default method of its interface; true if that is unknown. */
@@ -245,17 +267,6 @@ public final class Classification {
     /** Returns whether a result is an answer that every policy counts as a success. */
     boolean isSuccess(@Nullable Object self, @Nullable Object result) {
         return verdict(self, result, null).isAnswer();
-    }
-
-    /**
-     * Classifies the failure of an attempt.
-     *
-     * @deprecated Use {@link #verdict}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Verdict ofAttempt(@Nullable Object self, Throwable failure, Object callee, @Nullable Object[] arguments) {
-        return verdict(self, null, failure);
     }
 
     /**
@@ -310,7 +321,7 @@ public final class Classification {
         if (verdict.repeat() == Repeat.NEVER) {
             return verdict;
         }
-        if (isFromUnsafeNestedCall(self, failure)) {
+        if (isFromUnsafeNestedCall(failure)) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
         // A cause such as a refused connection proves nothing if another reports a lost connection or unknown outcome.
@@ -325,16 +336,9 @@ public final class Classification {
         return !earlier.isEmpty() && earlier.stream().allMatch(each -> meansNotExecuted(ofFailure(self, each)));
     }
 
-    /**
-     * Returns whether a failure comes from a nested non-idempotent call that may have been executed. Such a call
-     * records its failure in {@link DoubtfulFailures}. If it had no classifier for the failure, those of this method
-     * may still show that it was not executed.
-     */
-    private boolean isFromUnsafeNestedCall(@Nullable Object self, Throwable failure) {
-        return !DoubtfulFailures.isEmpty()
-                && Causes.reachable(failure).stream()
-                        .anyMatch(
-                                each -> DoubtfulFailures.isInDoubt(each, one -> isRecognizedAsNotExecuted(self, one)));
+    /** Returns whether a failure comes from a nested non-idempotent call that may have been executed. */
+    private static boolean isFromUnsafeNestedCall(Throwable failure) {
+        return !DoubtfulFailures.isEmpty() && Causes.reachable(failure).stream().anyMatch(DoubtfulFailures::contains);
     }
 
     /** Returns whether the verdict for the outermost recognized cause is that the call was not executed. */
@@ -509,9 +513,7 @@ public final class Classification {
         return switch (repeat) {
             case NEVER -> false;
             case IF_DECLARED_IDEMPOTENT -> isDeclaredIdempotent();
-            case IF_IDEMPOTENT ->
-                idempotency(method, arguments, () -> Idempotency.UNKNOWN, null) == Idempotency.IDEMPOTENT;
-            case ALWAYS -> true;
+            case IF_IDEMPOTENT, ALWAYS -> idempotency(method, arguments, null) == Idempotency.IDEMPOTENT;
         };
     }
 
@@ -530,15 +532,17 @@ public final class Classification {
         return effect;
     }
 
+    /** Returns whether the method declares that it makes one request or transaction, on one connection. */
+    boolean connectsOnce() {
+        return connectsOnce;
+    }
+
     /**
-     * Returns what is known about the idempotency of a call. Evidence of idempotency is required only if the method has
-     * an HTTP classifier.
+     * Returns the idempotency of a call; {@code NO_REQUEST} if that depends on an HTTP method that is not visible.
      *
-     * @param code searches the method's code for evidence; asked only if nothing is declared
      * @param outcome the exception or result of an attempt; null if there is none
      */
-    Idempotency idempotency(
-            Method method, @Nullable Object[] arguments, Supplier<Idempotency> code, @Nullable Object outcome) {
+    Idempotency idempotency(Method method, @Nullable Object[] arguments, @Nullable Object outcome) {
         // A declaration takes precedence over the classifiers.
         if (idempotent != null) {
             return idempotent ? Idempotency.IDEMPOTENT : Idempotency.NOT_IDEMPOTENT;
@@ -546,18 +550,16 @@ public final class Classification {
         if (classifierDeniesIdempotency(method, arguments)) {
             return Idempotency.NOT_IDEMPOTENT;
         }
-        if (!readsHttp) {
+        if (!readsHttp && !readsHttpOutcomes) {
             return Idempotency.IDEMPOTENT;
         }
         try {
-            // The call, its outcome and its code are views of the same request. With or(), a view that shows the HTTP
-            // method resolves an UNKNOWN of another.
-            Idempotency shown =
-                    RequestMethods.ofCall(method, Arrays.asList(arguments)).or(idempotencyShownBy(outcome));
-            return shown == Idempotency.NOT_IDEMPOTENT ? shown : shown.or(code.get());
+            Idempotency ofCall =
+                    readsHttp ? RequestMethods.ofCall(method, Arrays.asList(arguments)) : Idempotency.IDEMPOTENT;
+            return ofCall.and(idempotencyShownBy(outcome));
         } catch (RuntimeException broken) {
             reportBroken(broken);
-            return Idempotency.UNKNOWN;
+            return Idempotency.NO_REQUEST;
         }
     }
 
@@ -582,12 +584,11 @@ public final class Classification {
      */
     private static Idempotency idempotencyShownBy(@Nullable Object outcome) {
         if (!(outcome instanceof Throwable failure)) {
-            return HttpMessages.idempotency(outcome);
+            return ofMessage(outcome);
         }
         Idempotency shown = Idempotency.NO_REQUEST;
         for (Throwable each : Causes.of(failure)) {
-            shown = shown.and(HttpMessages.idempotency(
-                    each instanceof ResultRejectedException rejected ? rejected.result() : each));
+            shown = shown.and(ofMessage(each instanceof ResultRejectedException rejected ? rejected.result() : each));
             for (Throwable member : Causes.members(each)) {
                 shown = shown.and(idempotencyShownBy(member));
             }
@@ -595,65 +596,10 @@ public final class Classification {
         return shown;
     }
 
-    /**
-     * Keeps enclosing calls from retrying a failure.
-     *
-     * @deprecated A {@link Run} does this when it ends.
-     */
-    @Deprecated
-    public void markInDoubt(@Nullable Object self, Throwable failure) {
-        DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
-    }
-
-    // ---- doubts about a verdict of "not executed", which Repeats must resolve before it repeats a call
-
-    /**
-     * Finds the failures to connect that do not prove that nothing was sent, and returns their cause chains. A client
-     * that follows redirects or retries by itself may have failed at its second connection. A declaration, a classifier
-     * or the type of the exception can rule that out.
-     */
-    List<List<Throwable>> unconfirmedConnections(@Nullable Object self, Throwable failure) {
-        List<List<Throwable>> found = new ArrayList<>();
-        List<Throwable> chain = Causes.of(failure);
-        if (connectsOnce || isRecognizedAsNotExecuted(self, failure)) {
-            return found;
-        }
-        if (chain.stream().anyMatch(Causes::failsToConnect) && chain.stream().noneMatch(Causes::connectsOnce)) {
-            found.add(chain);
-        }
-        Throwable innermost = chain.get(chain.size() - 1);
-        Causes.members(innermost).forEach(each -> found.addAll(unconfirmedConnections(self, each)));
-        for (Throwable cause : chain) {
-            Causes.retriedBefore(cause).forEach(each -> found.addAll(unconfirmedConnections(self, each)));
-        }
-        return found;
-    }
-
-    /**
-     * Returns whether the status of an outcome may come from the target of a redirect, with a client that does not show
-     * redirects. A status such as 429 then does not prove that the original request was not executed.
-     */
-    boolean mayHideRedirect(@Nullable Object outcome) {
-        if (!readsHttp || connectsOnce || outcome == null) {
-            return false;
-        }
-        try {
-            if (!(outcome instanceof Throwable failure)) {
-                return HttpMessages.hidesRedirects(outcome);
-            }
-            for (Throwable each : Causes.of(failure)) {
-                if ((HttpMessages.hidesRedirects(each) && HttpMessages.status(each) > 0)
-                        || (each instanceof ResultRejectedException rejected && mayHideRedirect(rejected.result()))
-                        || Causes.members(each).stream().anyMatch(this::mayHideRedirect)
-                        || Causes.retriedBefore(each).stream().anyMatch(this::mayHideRedirect)) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (RuntimeException broken) {
-            reportBroken(broken);
-            return true;
-        }
+    private static Idempotency ofMessage(@Nullable Object outcome) {
+        return outcome != null && HttpTypes.INSTANCE.get(outcome.getClass())
+                ? HttpMessages.idempotency(outcome)
+                : Idempotency.NO_REQUEST;
     }
 
     // ---- exception lists

@@ -10,7 +10,6 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
 import java.lang.StackWalker.Option;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that succeeds at once allocates nothing but its lambda. Immutable and thread-safe.
  */
 public final class Guard {
-    /** The only method of {@link Attempt}. */
-    static final Method MAKE = Attempt.class.getMethods()[0];
-
     /** The gate of blocking calls. */
     private final Gate calls;
 
@@ -244,11 +240,6 @@ public final class Guard {
             action.make();
             return null;
         }
-    }
-
-    /** Returns the lambda that the application wrote for a body. */
-    static Object written(Object body) {
-        return body instanceof OfAction<?> wrapper ? wrapper.action : body;
     }
 
     /**

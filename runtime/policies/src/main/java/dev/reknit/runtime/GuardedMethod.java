@@ -78,9 +78,6 @@ public final class GuardedMethod implements Guarded {
     /** The invoker of the original body. Resolved on first use; a race only repeats the resolution. */
     private volatile @Nullable Invoker body;
 
-    /** Whether the body has lambdas; null until it is needed. A race only repeats the search. */
-    private volatile @Nullable Boolean hasLambdas;
-
     /** See {@link #inWrapper()}. */
     private final boolean inWrapper;
 
@@ -307,23 +304,6 @@ public final class GuardedMethod implements Guarded {
         return hasRewindableParameter
                 ? new GuardedMethod(lookup, method, deferred, blocking, /* inWrapper= */ true)
                 : this;
-    }
-
-    /**
-     * Returns whether the class declares a lambda within a method of this name. If so, the method may pass work to
-     * another thread, which {@link Repeats} must consider.
-     */
-    boolean hasLambdas() {
-        Boolean known = hasLambdas;
-        if (known == null) {
-            known = false;
-            String prefix = "lambda$" + name() + "$";
-            for (Method each : method.getDeclaringClass().getDeclaredMethods()) {
-                known |= each.getName().startsWith(prefix);
-            }
-            hasLambdas = known;
-        }
-        return known;
     }
 
     @Override

@@ -92,6 +92,19 @@ final class PlanBuilder {
         return method.mentions("Step") && method.annotation(Step.class) != null;
     }
 
+    /** Returns whether a policy of a method is a part of {@link Resilient}. */
+    static boolean isResilient(Guarded method) {
+        if (method.mentions(MetaAnnotations.RESILIENT)) {
+            for (Class<? extends Annotation> each : ResilientPolicies.PARTS) {
+                Annotation part = method.annotation(each);
+                if (part != null && new Explicit(method, part).get().contains(ResilientParts.MARKER)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Returns whether {@link Configured} may select a named configuration, which has to be checked even if empty. */
     static boolean mayNameConfiguration(Guarded method, Class<?> bean) {
         boolean mentioned = method.mentions("Configured");
@@ -268,17 +281,19 @@ final class PlanBuilder {
     private Classification classification() {
         Retry retryWithAnswers =
                 effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
-        if (retryWithAnswers == null && !mayHave("Classify") && !mayHave("Idempotent")) {
-            return Classification.DEFAULT;
-        }
-        Classify classify = qualifier(Classify.class);
+        Classify classify = mayHave("Classify") ? qualifier(Classify.class) : null;
+        Idempotent idempotent = mayHave("Idempotent") ? qualifier(Idempotent.class) : null;
         Classification classification =
-                Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers, limitsRetryAfter());
+                Classification.of(method, classify, idempotent, retryWithAnswers, limitsRetryAfter());
         if (classify != null) {
             effective.put("Classify", classify);
         }
-        // The woven rollback examines results only if the code has @Classify.
-        if (method.annotation(Classify.class) == null
+        // The woven rollback knows only the classifiers of the code.
+        if (classify != null
+                && method.annotation(Classify.class) == null
+                && (classify.value().length > 0
+                        || !classify.failIf().isEmpty()
+                        || !classify.retryIf().isEmpty())
                 && classification.inspectsResults()
                 && (method.annotation(Checkpointed.class) != null || method.annotation(Atomic.class) != null)) {
             throw new IllegalArgumentException(method.site() + " would not be rolled back after a result that only the"

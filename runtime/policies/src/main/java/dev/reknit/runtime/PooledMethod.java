@@ -10,6 +10,8 @@ import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -54,19 +56,15 @@ public final class PooledMethod implements Guarded {
     private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> member) {
-            try {
-                Method implementation =
-                        GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
-                Idempotent declared = MetaAnnotations.by(implementation, Idempotent.class);
-                declared = declared != null
-                        ? declared
-                        : MetaAnnotations.by(implementation.getDeclaringClass(), Idempotent.class);
-                return declared != null
-                        && !declared.value()
-                        && !implementation.getDeclaringClass().isInterface();
-            } catch (NoSuchMethodException | LinkageError unknown) {
+            Method implementation = implementationIn(member);
+            if (implementation == null || implementation.getDeclaringClass().isInterface()) {
                 return false;
             }
+            Idempotent declared = MetaAnnotations.by(implementation, Idempotent.class);
+            declared = declared != null
+                    ? declared
+                    : MetaAnnotations.by(implementation.getDeclaringClass(), Idempotent.class);
+            return declared != null && !declared.value();
         }
     };
 
@@ -147,6 +145,31 @@ public final class PooledMethod implements Guarded {
     /** Returns whether the class of a member declares that its implementation is not idempotent. */
     public boolean isNonIdempotentIn(Class<?> member) {
         return nonIdempotent.get(member);
+    }
+
+    /** Returns whether a guarded method is the one that the pool calls in a member, and so is a whole attempt. */
+    boolean isImplementedBy(Class<?> member, Method guarded) {
+        if (Proxy.isProxyClass(member)) {
+            return guarded.equals(method); // The proxy applies the annotations of the interface.
+        }
+        Method implementation = implementationIn(member);
+        if (implementation == null || !implementation.isBridge()) {
+            return guarded.equals(implementation);
+        }
+        // A bridge does not name its target, which is certain only if the class has no other method with that name.
+        return List.of(guarded)
+                .equals(Arrays.stream(implementation.getDeclaringClass().getDeclaredMethods())
+                        .filter(each -> !each.isBridge() && each.getName().equals(method.getName()))
+                        .toList());
+    }
+
+    /** Returns the implementation of the method in the class of a member; null if it cannot be read. */
+    private @Nullable Method implementationIn(Class<?> member) {
+        try {
+            return GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
+        } catch (NoSuchMethodException | LinkageError unknown) {
+            return null;
+        }
     }
 
     /** Returns the classification settings. */

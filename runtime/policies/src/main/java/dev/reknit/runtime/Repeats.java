@@ -4,9 +4,8 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.RefusedCallException;
-import dev.reknit.Retry;
-import dev.reknit.TimeoutException;
 import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.NestedRejections.EndedCall;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Redaction;
@@ -16,7 +15,6 @@ import dev.reknit.runtime.repeat.ConflictFailures;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * executed. Thread-safe.
  *
  * <p>The parameter {@code condition} is the {@link Repeat} of the outcome's verdict. {@code ALWAYS} claims that the
- * call was not executed, which is checked here against redirects and the client's retries. Where no declaration
- * decides, {@link UndeclaredCall} searches the code and the clients of the call.
+ * last request was not executed. That says nothing about the earlier work of a body that has begun, so {@link
+ * #objectionToNotExecuted} accepts the claim only with a declaration.
  *
  * <p>The second condition rests on <i>marks</i> ({@link CallMarks}). If a retried {@code checkout} calls a
  * non-idempotent {@code charge}:
@@ -78,6 +76,12 @@ final class Repeats {
      */
     private volatile boolean refused;
 
+    /** Whether {@link #permits} has been asked about an attempt whose body had begun. */
+    private volatile boolean hasBegunBody;
+
+    /** For a pool, whether {@link #permits} has found every attempt so far safe to repeat. */
+    private volatile boolean areAttemptsSafe;
+
     /** A reason not to repeat the call, and how the user can remove it. */
     private record Objection(String reason, String fix) {}
 
@@ -95,6 +99,7 @@ final class Repeats {
         this.mayRepeat = way.plan().mayRepeat();
         String name = firstAttempts == null ? way.name() : firstAttempts.name();
         this.marks = beganOnFastPath ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
+        this.areAttemptsSafe = !beganOnFastPath;
     }
 
     static String nameOf(Guarded method) {
@@ -141,6 +146,7 @@ final class Repeats {
      */
     AttemptMark.Binding beginAttempt(@Nullable Object callee) {
         latestCallee = callee;
+        areAttemptsSafe = false;
         boolean mustMark = decideOnMarking(callee);
         boolean hasCompetitor = mustMark && !marks.markEnclosing();
         if (hasCompetitor) {
@@ -187,15 +193,18 @@ final class Repeats {
      */
     boolean permits(Repeat condition, @Nullable Object callee, String instance, @Nullable Object outcome) {
         latestCallee = callee;
+        hasBegunBody = hasBegunBody || !run.wasNotStarted();
         if (condition == Repeat.NEVER) {
             return false;
         }
+        boolean isCleared = callee != null && outcome instanceof Throwable failure && clearMember(callee, failure);
         Objection objection = hasConflict(outcome)
                 ? new Objection(CONFLICT, AVOID_CONFLICT)
-                : ownObjection(condition, callee, outcome);
+                : ownObjection(isCleared ? Repeat.ALWAYS : condition, callee, outcome);
         if (objection == null) {
-            objection = innerObjection(condition, outcome);
+            objection = innerObjection();
         }
+        areAttemptsSafe = objection == null;
         if (objection != null) {
             run.publish(RuntimeCode.REPEAT_WITHHELD.with(
                     run.method().site(),
@@ -242,124 +251,89 @@ final class Repeats {
         if ((byDefault || classification.isDeclaredIdempotent()) && !isNonIdempotentMember(callee)) {
             return null;
         }
-        if (condition == Repeat.ALWAYS) {
-            return objectionToNotExecuted(callee, outcome);
+        if (condition == Repeat.ALWAYS && run.wasNotStarted()) {
+            return null;
         }
         Idempotency idempotency = idempotency(callee, outcome);
-        if (idempotency == Idempotency.IDEMPOTENT && condition == Repeat.IF_IDEMPOTENT) {
+        if (idempotency == Idempotency.IDEMPOTENT && condition != Repeat.IF_DECLARED_IDEMPOTENT) {
             return null;
+        }
+        if (condition == Repeat.ALWAYS) {
+            return objectionToNotExecuted(callee, outcome);
         }
         String reason = switch (idempotency) {
             case NOT_IDEMPOTENT -> "the call is not idempotent";
             case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
-            case UNKNOWN, NO_REQUEST -> "the HTTP method is not visible";
+            case NO_REQUEST -> "the HTTP method is not visible";
         };
         return new Objection(reason, DECLARE_IDEMPOTENT);
     }
 
-    /** Checks the claim that the call was not executed; returns null if it holds, or the call is idempotent anyway. */
+    /** Checks the claim that a body which has begun has had no effect; returns null if a declaration proves it. */
     private @Nullable Objection objectionToNotExecuted(@Nullable Object callee, @Nullable Object outcome) {
-        if (outcome instanceof Throwable failure && awaitsRecovery() && mayHaveRunBeforeRejection(failure, callee)) {
+        Throwable failure = outcome instanceof Throwable thrown ? thrown : null;
+        EndedCall ofMember = failure == null || callee == null ? null : callOfMember(callee, failure);
+        if (ofMember != null && ofMember.unproven() == null) {
+            return null;
+        }
+        if (!classification.connectsOnce()) {
+            return new Objection(
+                    "an earlier request or transaction of the call may have taken effect",
+                    "set Classify.connectsOnce if the call makes only one, and its client neither redirects nor"
+                            + " retries; or " + DECLARE_IDEMPOTENT);
+        }
+        if (failure != null
+                && NestedRejections.isInconclusive(failure)
+                && !classification.isRecognizedAsNotExecuted(run.self(), failure)) {
             return new Objection(
                     "a call within it was rejected, possibly after its own request",
                     "move that call out of the method, or declare it @Idempotent(false) if it is the only request");
         }
-        if (mayHaveBeenRedirected(outcome, callee)) {
-            return new Objection(
-                    "the status may be that of a redirect's target, after the request was executed",
-                    "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE_IDEMPOTENT);
-        }
-        if (outcome instanceof Throwable failure && !isSafeAfterFailedConnect(failure, callee)) {
-            return new Objection(
-                    "the client may have sent the request before it failed to connect",
-                    "turn off the client's redirects and retries, and set Classify.connectsOnce");
-        }
         return null;
     }
 
-    private boolean awaitsRecovery() {
-        return run.plan().annotation("Retry") instanceof Retry retry && retry.awaitRecovery();
-    }
-
-    /** Returns whether an {@linkplain NestedRejections inconclusive rejection} has ended a non-idempotent body. */
-    private boolean mayHaveRunBeforeRejection(Throwable failure, @Nullable Object callee) {
-        return !run.wasNotStarted()
-                && NestedRejections.isInconclusive(failure)
-                && !classification.isRecognizedAsNotExecuted(run.self(), failure)
-                && idempotency(callee, failure) != Idempotency.IDEMPOTENT;
-    }
-
-    private boolean mayHaveBeenRedirected(@Nullable Object outcome, @Nullable Object callee) {
-        return classification.mayHideRedirect(outcome)
-                && idempotency(callee, outcome) != Idempotency.IDEMPOTENT
-                && !new UndeclaredCall(run, callee).followsNoRedirects();
+    /** Returns the call that a failure has ended, if that is of a pool member's own guarded method; otherwise null. */
+    private @Nullable EndedCall callOfMember(Object member, Throwable failure) {
+        EndedCall ended = NestedRejections.endedCall(failure);
+        return ended != null && ((PooledMethod) run.method()).isImplementedBy(member.getClass(), ended.method())
+                ? ended
+                : null;
     }
 
     /**
-     * Returns whether a failure to connect is safe to repeat: no request can have been sent, or the call is idempotent.
+     * Applies a pool's {@code connectsOnce} to the non-idempotent method of a member, which is the same call. If the
+     * failure then proves that the method was not executed, retracts its marks and returns true.
      */
-    private boolean isSafeAfterFailedConnect(Throwable failure, @Nullable Object callee) {
-        List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
-        return chains.isEmpty()
-                || idempotency(callee, failure) == Idempotency.IDEMPOTENT
-                || new UndeclaredCall(run, callee).provesNotSent(chains);
+    private boolean clearMember(Object member, Throwable failure) {
+        EndedCall ended = classification.connectsOnce() ? callOfMember(member, failure) : null;
+        CallMarks unproven = ended == null ? null : ended.unproven();
+        if (unproven == null) {
+            return false;
+        }
+        DoubtfulFailures.remove(failure);
+        if (classification.verdict(run.self(), /* result= */ null, failure).repeat() != Repeat.ALWAYS
+                || objectionToNotExecuted(member, failure) != null) {
+            DoubtfulFailures.add(failure);
+            return false;
+        }
+        unproven.unmarkEnclosing();
+        return true;
     }
 
     /** Checks the second condition, which concerns the calls within this one; returns null if it holds. */
-    private @Nullable Objection innerObjection(Repeat condition, @Nullable Object outcome) {
-        if (!tracksInnerCalls) {
-            return null;
-        }
-        String executed = marks.executedInnerCall();
-        if (executed == null && outcome instanceof Throwable failure && awaitsRecovery()) {
-            executed = NestedRejections.endedMethod(failure);
-        }
-        String inner = executed != null ? executed : searchForUnmarkedCall(condition, outcome);
-        return inner.isEmpty()
+    private @Nullable Objection innerObjection() {
+        String inner = tracksInnerCalls ? marks.executedInnerCall() : null;
+        return inner == null
                 ? null
                 : new Objection(
                         "it calls " + inner + ", which is not known to be idempotent",
                         "move that call out of the method, or " + DECLARE_IDEMPOTENT);
     }
 
-    /**
-     * Searches the class files for a non-idempotent call on another thread, which may not have set its mark yet.
-     * Returns the name of the called method; empty for none.
-     */
-    private String searchForUnmarkedCall(Repeat condition, @Nullable Object outcome) {
-        return condition != Repeat.ALWAYS
-                        && run.method() instanceof GuardedMethod method
-                        && mayHaveWorkElsewhere(method, outcome)
-                ? UndeclaredCall.nonIdempotentElsewhere(method)
-                : "";
-    }
-
-    /**
-     * Returns whether reading class files is worthwhile. It always is once marks are in use. Before that, the process
-     * has made no non-idempotent call, and its first one would have to be waiting to start on another thread.
-     */
-    private static boolean mayHaveWorkElsewhere(GuardedMethod method, @Nullable Object outcome) {
-        return AttemptMark.isUsed()
-                || method.returnsLater() // Its work continues after it has returned.
-                || !(outcome instanceof Throwable failure) // The attempt has not failed, and may still be running.
-                || isTimeout(failure) // The attempt may have stopped waiting for a task.
-                || method.hasLambdas(); // It may have passed a lambda to an executor.
-    }
-
-    /** Returns whether a failure is caused by Reknit's timeout exception or by the JDK's. */
-    private static boolean isTimeout(Throwable failure) {
-        return (FailureMatcher.isCausedByPolicy(failure) && FailureMatcher.isCausedBy(failure, TimeoutException.class))
-                || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class);
-    }
-
     private Idempotency idempotency(@Nullable Object callee, @Nullable Object outcome) {
         return isNonIdempotentMember(callee)
                 ? Idempotency.NOT_IDEMPOTENT
-                : classification.idempotency(
-                        run.method().method(),
-                        run.arguments(),
-                        () -> new UndeclaredCall(run, callee).idempotency(),
-                        outcome);
+                : classification.idempotency(run.method().method(), run.arguments(), outcome);
     }
 
     private boolean isNonIdempotentMember(@Nullable Object callee) {
@@ -377,6 +351,10 @@ final class Repeats {
     void end() {
         marks.endAttempts();
         Throwable failure = run.failure();
+        if (failure != null && marks.isNested()) {
+            boolean hasNeverBegun = run.wasNotStarted() && !hasBegunBody;
+            NestedRejections.setEndedCall(failure, hasNeverBegun ? endedCall(/* unproven= */ null) : null);
+        }
         // A call without classification settings counts as idempotent, and a refused one has already unmarked.
         boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(latestCallee);
         if (refused || !mayBeUnsafe) {
@@ -386,14 +364,11 @@ final class Repeats {
         if (failure == null && !isMarkingProvisional && run.verdict().isAnswer()) {
             return;
         }
-        // Judge the call as if it were to be repeated. NEVER says nothing about safety, so idempotency decides then.
-        Repeat condition = run.verdict().repeat() == Repeat.NEVER
-                ? Repeat.IF_IDEMPOTENT
-                : run.verdict().repeat();
-        if (ownObjection(condition, latestCallee, failure != null ? failure : run.value()) == null) {
+        if (isSafeToRepeat(failure)) {
             marks.unmarkEnclosing();
-            if (failure != null && FailureMatcher.isCausedByPolicy(failure)) {
-                recordRejection(failure);
+            if (failure != null && classification.isDeclaredNonIdempotent()) {
+                NestedRejections.setEndedCall(failure, endedCall(/* unproven= */ null));
+                NestedRejections.addConclusive(failure);
             }
             return;
         }
@@ -401,16 +376,28 @@ final class Repeats {
         boolean unused = marks.markEnclosing();
         if (failure != null) {
             // Marks do not reach an enclosing call across a thread of the application, but the exception may.
-            DoubtfulFailures.add(failure, classification.recognizes(run.self(), failure), marks);
+            DoubtfulFailures.add(failure);
+            // The exception of a fallback, or one that an inner call has put in doubt, can never clear this call.
+            boolean mayBeCleared = !run.hasUsedFallback() && run.verdict().repeat() != Repeat.IF_DECLARED_IDEMPOTENT;
+            NestedRejections.setEndedCall(failure, mayBeCleared ? endedCall(marks) : null);
         }
     }
 
-    /** Records what a rejection shows about this call, for the enclosing calls that await a recovery. */
-    private void recordRejection(Throwable failure) {
-        if (run.wasNotStarted() && classification.isDeclaredNonIdempotent()) {
-            NestedRejections.addConclusive(failure);
-        } else if (!run.method().isPooled() && mayHaveRunBeforeRejection(failure, /* callee= */ null)) {
-            NestedRejections.addEndedMethod(failure, nameOf(run.method()));
+    private EndedCall endedCall(@Nullable CallMarks unproven) {
+        return new EndedCall(run.method().method(), unproven);
+    }
+
+    /** Judges a call that has ended as if it were to be repeated. */
+    private boolean isSafeToRepeat(@Nullable Throwable failure) {
+        if (failure != null && areAttemptsSafe && run.method().isPooled() && Causes.isExhaustedPool(failure)) {
+            return true;
         }
+        // NEVER says nothing about safety, so idempotency decides then. Nor does the exception of a fallback.
+        Repeat condition = run.verdict().repeat();
+        if (condition == Repeat.NEVER
+                || (condition == Repeat.ALWAYS && run.hasUsedFallback() && !run.wasNotStarted())) {
+            condition = Repeat.IF_IDEMPOTENT;
+        }
+        return ownObjection(condition, latestCallee, failure != null ? failure : run.value()) == null;
     }
 }

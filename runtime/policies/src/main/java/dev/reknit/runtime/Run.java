@@ -237,6 +237,10 @@ public final class Run {
         usedFallback = true;
     }
 
+    boolean hasUsedFallback() {
+        return usedFallback;
+    }
+
     // ---- deciding whether to try again
 
     /**

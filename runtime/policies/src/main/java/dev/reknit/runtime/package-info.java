@@ -25,7 +25,7 @@
  *       {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
  *       {@code CallMemory}, {@code Pause}, {@code StandInScope}, {@code OpenResults}, {@code Suppressed}.
  *   <li>Classifying outcomes: {@code Classification}, {@code FailureMatcher}, {@code Causes}, {@code OutcomePredicate},
- *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code UndeclaredCall}.
+ *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code HttpOutcomes}.
  *   <li>Asynchronous results: {@code AttemptStages}, {@code Stages},
  *       {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},

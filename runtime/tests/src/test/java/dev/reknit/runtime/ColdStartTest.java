@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
-import dev.reknit.Classify;
-import dev.reknit.Fallback;
-import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.Retry;
-import dev.reknit.runtime.classify.HttpFailures;
+import dev.reknit.preset.Resilient;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,39 +127,15 @@ class ColdStartTest {
         }
     }
 
-    @Classify(value = HttpFailures.class, connectsOnce = true)
-    static final class Requests {
+    static final class Preset {
         private int attempts;
 
-        void failOnce(boolean declared) throws IOException {
-            if (declared) {
-                get();
-                post();
-            } else {
-                undeclared();
+        @Resilient
+        Object call(String article) throws IOException {
+            if (++attempts == 1) {
+                throw new IOException("unavailable");
             }
-        }
-
-        @Retry(jitter = 0)
-        @Idempotent
-        void get() throws IOException {
-            if (attempts++ % 2 == 0) {
-                throw new IOException("reset");
-            }
-        }
-
-        @Retry(jitter = 0)
-        @Idempotent(false)
-        void post() throws IOException {
-            if (attempts++ % 2 == 0) {
-                throw new ConnectException("refused");
-            }
-        }
-
-        @Retry(jitter = 0)
-        @Fallback(fallbackMethod = "get")
-        void undeclared() throws IOException {
-            throw new IOException("reset");
+            return article;
         }
     }
 
@@ -187,7 +159,7 @@ class ColdStartTest {
                 FirstCall.failures = 1;
                 new FirstCall().call();
             }
-            case "declared", "undeclared" -> new Requests().failOnce(arguments[0].equals("declared"));
+            case "resilient" -> new Preset().call("article");
             default -> new Counters().add("visits");
         }
         new End();
@@ -225,10 +197,10 @@ class ColdStartTest {
     }
 
     @Test
-    void declaredCalls_doNotLoadTheSearch() throws Exception {
-        assertThat(matching(loadedBy("declared"), "dev.reknit.runtime.search")).isEmpty();
-        assertThat(matching(loadedBy("undeclared"), "dev.reknit.runtime.search"))
-                .isNotEmpty();
+    void resilientCallWithoutHttp_loadsNoReaderOfAClient() throws Exception {
+        assertThat(ownClasses(loadedBy("resilient")))
+                .contains("HttpOutcomes", "retry.RetryLayer")
+                .doesNotContain("classify.HttpFailures", "client.HttpMessages", "client.Getter");
     }
 
     /** Checks that a scenario of {@link #main} loads the expected class, and of our classes only the allowed ones. */

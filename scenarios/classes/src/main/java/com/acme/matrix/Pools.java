@@ -79,6 +79,7 @@ final class Pools {
 
     @Redundant(from = "members", timeout = 500)
     @Idempotent(false)
+    @Classify(connectsOnce = true)
     private Api once;
 
     Pools(Api... members) {

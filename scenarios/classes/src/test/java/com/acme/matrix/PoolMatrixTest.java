@@ -113,7 +113,7 @@ class PoolMatrixTest {
 
     @ParameterizedTest
     @EnumSource(names = "PLAIN", mode = EnumSource.Mode.EXCLUDE)
-    void connectionIsRefused_anyCallFailsOver(Result result, VirtualTime time) throws Exception {
+    void connectionIsRefused_callWithOneRequestFailsOver(Result result, VirtualTime time) throws Exception {
         assertThat(result.of(new Pools(failing(new ConnectException()), answering("tea")).once(), time))
                 .isEqualTo("tea");
     }

@@ -390,10 +390,7 @@ class ArchitectureTest {
         arrows.put("context", Set.of("event"));
         arrows.put("view", Set.of("time"));
         arrows.put("config", Set.of("event", "time", "view"));
-        arrows.put(
-                "",
-                Set.of("client", "config", "context", "event", "input", "metrics", "repeat", "search", "time", "view"));
-        arrows.put("search", Set.of("client"));
+        arrows.put("", Set.of("client", "config", "context", "event", "input", "metrics", "repeat", "time", "view"));
         arrows.put("classify", Set.of("", "client", "time"));
         arrows.put("budget", Set.of("", "event", "metrics", "time"));
         arrows.put("scope", Set.of("", "event"));

@@ -77,6 +77,7 @@ class ClassificationTest {
     interface Payment {
         @Retry
         @Idempotent(false)
+        @Classify(connectsOnce = true)
         String charge() throws Exception;
     }
 
@@ -90,18 +91,20 @@ class ClassificationTest {
 
         @Retry(jitter = 0)
         @Idempotent(false)
+        @Classify(connectsOnce = true)
         String charge(Callable<String> body) throws Exception {
             return body.call();
         }
 
         @Retry(jitter = 0)
         @Idempotent(false)
-        @Classify(SqlFailures.class)
+        @Classify(value = SqlFailures.class, connectsOnce = true)
         String insert(Callable<String> body) throws Exception {
             return body.call();
         }
 
         @Idempotent(false)
+        @Classify(value = SqlFailures.class, connectsOnce = true)
         String unguarded(Callable<String> body) throws Exception {
             return body.call();
         }

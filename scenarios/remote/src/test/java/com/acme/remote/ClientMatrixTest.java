@@ -11,6 +11,7 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
 import dev.reknit.launcher.SlowExcept;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs each client against servers that count executions, and compares the attempts with the table in {@code
- * docs/reference/http-client.md} and {@code docs/reference/undeclared.md}. Closing a server checks that no connection
+ * docs/reference/http-client.md}. Closing a server checks that no connection
  * has leaked.
  */
 @ReknitTest
@@ -54,35 +55,39 @@ class ClientMatrixTest {
             Behavior.HANGS, 6,
             Behavior.DIES, 7);
 
-    /** One case. A <i>declared</i> call states its idempotency by {@code @Idempotent}. */
+    /** One case. A call without {@code connectsOnce} names no classifier either, and relies on the default. */
     record Cell(
-            Library library, Behavior behavior, boolean post, boolean asynchronous, boolean pooled, boolean declared) {}
+            Library library,
+            Behavior behavior,
+            boolean post,
+            boolean asynchronous,
+            boolean pooled,
+            boolean connectsOnce) {}
 
-    @Classify(HttpFailures.class)
+    @Resilient
     @Retry(maxRetries = ALL_ATTEMPTS - 1, jitter = 0)
     @Timeout(value = TIMEOUT_MILLIS, mode = TimeoutMode.ABANDON)
     static class Methods {
+        @Idempotent
         Object get(Client client) throws Exception {
             return client.get();
         }
 
+        @Idempotent(false)
         Object post(Client client) throws Exception {
             return client.post();
         }
 
+        @Idempotent
         @Timeout(TIMEOUT_MILLIS)
         CompletionStage<?> getLater(Client client) {
             return client.getLater();
         }
 
+        @Idempotent(false)
         @Timeout(TIMEOUT_MILLIS)
         CompletionStage<?> postLater(Client client) {
             return client.postLater();
-        }
-
-        @Classify(value = HttpFailures.class, connectsOnce = true)
-        Object postOnOneConnection(Client client) throws Exception {
-            return client.post();
         }
     }
 
@@ -90,13 +95,21 @@ class ClientMatrixTest {
         final List<Client> members;
 
         @Redundant(from = "members", timeout = TIMEOUT_MILLIS)
-        @Classify(HttpFailures.class)
-        Client timed;
+        @Idempotent
+        Client timedGets;
+
+        @Redundant(from = "members", timeout = TIMEOUT_MILLIS)
+        @Idempotent(false)
+        Client timedPosts;
 
         /** Calls the first member directly. */
         @Redundant(from = "members")
-        @Classify(HttpFailures.class)
-        Client direct;
+        @Idempotent
+        Client gets;
+
+        @Redundant(from = "members")
+        @Idempotent(false)
+        Client posts;
 
         Pools(Client... members) {
             this.members = List.of(members);
@@ -149,8 +162,8 @@ class ClientMatrixTest {
 
     /**
      * Returns the cases. A call is blocking or asynchronous, and has a retry or a pool, which makes four kinds. By
-     * default, each client meets each behavior and method in one kind, and a third of the behaviors in a declared call
-     * too.
+     * default, each client meets each behavior and method in one kind, and a third of the behaviors with {@code
+     * connectsOnce} too.
      */
     static List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
@@ -217,7 +230,7 @@ class ClientMatrixTest {
                     ? () -> await(cell.post ? pool.postLater() : pool.getLater())
                     : cell.post ? pool::post : pool::get;
         }
-        if (cell.declared) {
+        if (cell.connectsOnce) {
             DeclaredMethods methods = new DeclaredMethods();
             return cell.asynchronous
                     ? () -> await(cell.post ? methods.postLater(client) : methods.getLater(client))
@@ -230,10 +243,14 @@ class ClientMatrixTest {
     }
 
     private static Client pool(Cell cell, Client... members) {
-        if (cell.declared) {
+        if (cell.connectsOnce) {
             return cell.post ? new DeclaredPools(members).posts : new DeclaredPools(members).gets;
         }
-        return cell.behavior == Behavior.HANGS ? new Pools(members).timed : new Pools(members).direct;
+        Pools pools = new Pools(members);
+        if (cell.behavior == Behavior.HANGS) {
+            return cell.post ? pools.timedPosts : pools.timedGets;
+        }
+        return cell.post ? pools.posts : pools.gets;
     }
 
     private static Object await(CompletionStage<?> stage) throws Exception {
@@ -270,20 +287,13 @@ class ClientMatrixTest {
     }
 
     private static int documented(Cell cell) throws IOException {
-        String attempts = cell.declared
-                ? entry("reference/http-client.md", cell.post ? "a POST" : "a GET", cell)
-                : entry("reference/undeclared.md", cell.library.title, cell).split("/")[cell.post ? 1 : 0];
-        return Integer.parseInt(attempts.strip());
-    }
-
-    /** Reads the row of the table of attempts whose first cell lists the subject. */
-    private static String entry(String page, String subject, Cell cell) throws IOException {
-        String row = Files.readAllLines(Path.of("../../docs", page)).stream()
+        String subject = !cell.post ? "a GET" : cell.connectsOnce ? "the same, with `connectsOnce`" : "a POST";
+        String row = Files.readAllLines(Path.of("../../docs/reference/http-client.md")).stream()
                 .dropWhile(each -> !each.contains("| 404 | 429 |"))
-                .filter(each -> each.startsWith("| " + subject) || each.contains(", " + subject))
+                .filter(each -> each.startsWith("| " + subject))
                 .findFirst()
                 .orElseThrow();
-        return row.split("\\|")[COLUMNS.get(cell.behavior)];
+        return Integer.parseInt(row.split("\\|")[COLUMNS.get(cell.behavior)].strip());
     }
 
     @ParameterizedTest
@@ -291,7 +301,7 @@ class ClientMatrixTest {
     void refusedPost_isRetriedIfTheClientIsDeclaredToConnectOnce(Library library, RecordedEvents events)
             throws Exception {
         try (CountingServer server = new CountingServer(Behavior.REFUSES)) {
-            assertThatThrownBy(() -> new Methods().postOnOneConnection(library.clients.apply(server.uri)))
+            assertThatThrownBy(() -> new DeclaredMethods().post(library.clients.apply(server.uri)))
                     .hasStackTraceContaining("refused");
         }
         assertThat(events.of(Event.AttemptFailed.class)).hasSize(ALL_ATTEMPTS - 1);

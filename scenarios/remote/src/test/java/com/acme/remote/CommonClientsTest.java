@@ -52,7 +52,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpMethod;
-import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
 import retrofit2.Retrofit;
 import retrofit2.http.GET;
@@ -70,51 +69,12 @@ class CommonClientsTest {
 
     @Classify(HttpFailures.class)
     @Retry(jitter = 0)
+    @Idempotent(false)
     static class Shop {
-        final RestClient rest = Library.Rest.REST;
-        final Tokens tokens = () -> "secret";
-        final HttpMethod configured = HttpMethod.POST;
         final URI uri;
 
         Shop(URI uri) {
             this.uri = uri;
-        }
-
-        Object get() {
-            return rest.get().uri(uri).retrieve().toBodilessEntity();
-        }
-
-        Object post() {
-            return rest.post().uri(uri).retrieve().toBodilessEntity();
-        }
-
-        Object constantThroughHelper() {
-            return send(HttpMethod.PUT);
-        }
-
-        Object comparedConstant() {
-            return configured == HttpMethod.GET ? "" : send(configured);
-        }
-
-        Object getOrPost() {
-            return uri.getPort() < 0 ? rest.get().retrieve().toBodilessEntity() : send(HttpMethod.POST);
-        }
-
-        Object afterUnknownCode() {
-            return rest.get()
-                    .uri(uri)
-                    .header("Token", tokens.token())
-                    .retrieve()
-                    .toBodilessEntity();
-        }
-
-        @Idempotent
-        Object declared() {
-            return rest.post().uri(uri).retrieve().toBodilessEntity();
-        }
-
-        private Object send(HttpMethod method) {
-            return rest.method(method).uri(uri).retrieve().toBodilessEntity();
         }
 
         @Timeout(1000)
@@ -135,67 +95,20 @@ class CommonClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "get,4,",
-        "post,1,not idempotent",
-        "constantThroughHelper,4,",
-        "comparedConstant,1,not visible",
-        "getOrPost,1,not idempotent",
-        "afterUnknownCode,1,not visible",
-        "declared,4,"
-    })
-    void httpMethod_isTakenFromTheCode(String method, int executions, String reason, RecordedEvents events)
+    @ValueSource(strings = {"GET", "POST"})
+    void guardWithoutADeclaration_doesNotRepeatARequestThatItCannotSee(String method, RecordedEvents events)
             throws Exception {
-        try (CountingServer server = new CountingServer(Behavior.GATEWAY_TIMEOUT)) {
-            assertThatThrownBy(() -> Shop.class.getDeclaredMethod(method).invoke(new Shop(server.uri)))
-                    .hasStackTraceContaining("504");
-            assertThat(server.executions).hasValue(executions);
-        }
-        assertThat(events.of(Notice.class))
-                .hasSize(reason == null ? 0 : 1)
-                .allSatisfy(each -> assertThat(each.text()).contains(reason, "declare @Idempotent"));
-    }
-
-    static class Endpoint {
-        @Classify(HttpFailures.class)
-        @Retry(jitter = 0)
-        Object send(URI uri) {
-            return Library.Rest.REST.method(method()).uri(uri).retrieve().toBodilessEntity();
-        }
-
-        HttpMethod method() {
-            return HttpMethod.GET;
-        }
-    }
-
-    @Test
-    void overrideThatPosts_isSeen() throws Exception {
-        Endpoint posting = new Endpoint() {
-            @Override
-            HttpMethod method() {
-                return HttpMethod.POST;
-            }
-        };
-        try (CountingServer server = new CountingServer(Behavior.GATEWAY_TIMEOUT)) {
-            assertThatThrownBy(() -> new Endpoint().send(server.uri)).hasMessageContaining("504");
-            assertThat(server.executions).hasValue(4);
-            assertThatThrownBy(() -> posting.send(server.uri)).hasMessageContaining("504");
-            assertThat(server.executions).hasValue(5);
-        }
-    }
-
-    @Test
-    void lambdaOfAGuard_showsItsMethod() throws Exception {
         Guard guard = Guard.of("shop", policy(Retry.class), Guard.classify(HttpFailures.class));
         try (CountingServer server = new CountingServer(Behavior.GATEWAY_TIMEOUT)) {
-            URI uri = server.uri;
-            catchThrowable(() ->
-                    guard.call(() -> Library.Rest.REST.get().uri(uri).retrieve().toBodilessEntity()));
-            assertThat(server.executions).hasValue(4);
-            catchThrowable(() ->
-                    guard.run(() -> Library.Rest.REST.post().uri(uri).retrieve().toBodilessEntity()));
-            assertThat(server.executions).hasValue(5);
+            assertThatThrownBy(() -> guard.call(() -> Library.Rest.REST
+                            .method(HttpMethod.valueOf(method))
+                            .uri(server.uri)
+                            .retrieve()
+                            .toBodilessEntity()))
+                    .hasMessageContaining("504");
+            assertThat(server.executions).hasValue(1);
         }
+        assertThat(events.only(Notice.class).text()).contains("not visible", "declare @Idempotent");
     }
 
     @Test

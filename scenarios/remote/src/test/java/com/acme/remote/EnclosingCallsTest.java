@@ -4,6 +4,7 @@ import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Classify;
 import dev.reknit.Hedge;
 import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
@@ -40,6 +41,7 @@ class EnclosingCallsTest {
     private final Payments payments = new Payments();
     private final Checkout checkout = new Checkout();
 
+    @Classify(connectsOnce = true)
     static class Payments {
         final AtomicInteger charges = new AtomicInteger();
 
@@ -93,12 +95,14 @@ class EnclosingCallsTest {
 
         @Retry(jitter = 0)
         @Timeout(1000)
+        @Idempotent(false)
         CompletionStage<String> onExecutor(Payments payments, Executor executor) {
             return CompletableFuture.supplyAsync(() -> payments.charge(), executor);
         }
 
         @Retry(jitter = 0)
         @Timeout(1000)
+        @Idempotent(false)
         Mono<String> afterAnother(Payments payments, Mono<String> first) {
             return first.then(payments.reactive());
         }

@@ -2,6 +2,7 @@ package com.acme.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Classify;
 import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.launcher.ChildJvm;
@@ -25,6 +26,7 @@ class FirstMarkTest {
         private static final CompletableFuture<String> REFUSED = new CompletableFuture<>();
 
         @Idempotent(false)
+        @Classify(connectsOnce = true)
         static CompletableFuture<String> charge(CompletableFuture<String> response) {
             CHARGES.incrementAndGet();
             return response;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.reknit.Bulkhead;
 import dev.reknit.Classify;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
@@ -77,6 +78,7 @@ class GrpcFutureStubTest {
     private Client client;
 
     @Classify(GrpcFailures.class)
+    @Idempotent
     static class Client {
         private final ManagedChannel channel;
         private volatile ListenableFuture<String> attempt;

@@ -82,7 +82,7 @@ class GrpcTest {
     private CallOptions options = CallOptions.DEFAULT;
     private Server server;
 
-    @Classify(GrpcFailures.class)
+    @Classify(value = GrpcFailures.class, connectsOnce = true)
     static class Client {
         final List<Supplier<String>> stubs;
 
@@ -96,6 +96,7 @@ class GrpcTest {
 
         @Retry(maxRetries = 1, jitter = 0)
         @CircuitBreaker(requestVolumeThreshold = 2)
+        @Idempotent
         String get() {
             return stubs.get(0).get();
         }

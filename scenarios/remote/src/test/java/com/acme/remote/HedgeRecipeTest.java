@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.acme.remote.CountingServer.Behavior;
 import dev.reknit.Classify;
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.testkit.ReknitTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class HedgeRecipeTest {
     @Classify(HttpFailures.class)
+    @Idempotent
     static class Hedged {
         @Hedge(delay = 100, mode = TimeoutMode.ABANDON)
         Object get(Client client) throws Exception {

@@ -10,6 +10,7 @@ import dev.reknit.Classify;
 import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
@@ -62,6 +63,9 @@ import reactor.core.publisher.Mono;
 @ReknitTest
 @Tag("integration")
 class HttpTest {
+    private static final Guard UNDECLARED = Guard.of(
+            "undeclared", Guard.policy(Retry.class).with(Retry::jitter, 0L), Guard.classify(HttpFailures.class));
+
     private final Backend backend = new Backend();
     private final Client client = new Client();
 
@@ -74,13 +78,19 @@ class HttpTest {
         }
 
         @Retry(jitter = 0)
+        @Classify(value = HttpFailures.class, connectsOnce = true)
+        HttpResponse<String> sendOnOneConnection(HttpRequest request) throws Exception {
+            return Backend.CLIENT.send(request, BodyHandlers.ofString());
+        }
+
+        @Retry(jitter = 0)
         CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest request) {
             return Backend.CLIENT.sendAsync(request, BodyHandlers.ofString());
         }
 
-        @Retry(jitter = 0)
+        /** Declares nothing, so that only the outcome shows the HTTP method. */
         <T> T call(Callable<T> request) throws Exception {
-            return request.call();
+            return UNDECLARED.call(request::call);
         }
 
         @Retry(jitter = 0)
@@ -91,12 +101,12 @@ class HttpTest {
 
         @Retry(jitter = 0)
         @PostExchange
-        <T> T exchange(Callable<T> request) throws Exception {
+        <T> T exchange(HttpMethod shown, Callable<T> request) throws Exception {
             return request.call();
         }
 
         @Retry(jitter = 0)
-        Mono<String> reactive(Mono<String> request) {
+        Mono<String> reactive(HttpMethod method, Mono<String> request) {
             return request;
         }
 
@@ -167,7 +177,7 @@ class HttpTest {
         "PUT,503,2",
         "POST,503,1",
         "PATCH,502,1",
-        "POST,429,2",
+        "POST,429,1",
         "POST,0,1",
         "POST,1,1",
         "PUT,0,2"
@@ -193,7 +203,7 @@ class HttpTest {
                         .bodyToMono(String.class)
                         .block(),
                 "WebClient",
-                () -> client.reactive(webClient(verb)).block());
+                () -> client.reactive(verb, webClient(verb)).block());
         clients.forEach((name, call) -> {
             backend.answer(status, 200);
             Throwable failure = catchThrowable(call::call);
@@ -205,13 +215,15 @@ class HttpTest {
     void contentTooLarge_isRetriedIfItIsTemporary() throws Exception {
         backend.answer(413, 200);
         backend.retryAfter = "1";
-        assertThat(client.send(backend.request("POST")).statusCode()).isEqualTo(200);
+        assertThat(client.sendOnOneConnection(backend.request("POST")).statusCode())
+                .isEqualTo(200);
     }
 
     @Test
     void truncatedBody_isNoAnswer() {
         backend.answer(Backend.TRUNCATE, 200);
-        assertThat(client.reactive(webClient(HttpMethod.GET)).block()).isEqualTo("ok");
+        assertThat(client.reactive(HttpMethod.GET, webClient(HttpMethod.GET)).block())
+                .isEqualTo("ok");
     }
 
     @Test
@@ -242,6 +254,7 @@ class HttpTest {
         backend.answer(503, 503, 503, 200);
         assertThat(client.call(post).statusCode()).isEqualTo(503);
         assertThatThrownBy(() -> client.exchange(
+                        HttpMethod.GET,
                         () -> rest().post().uri(backend.uri).retrieve().body(String.class)))
                 .hasMessageContaining("503");
         assertThat(client.search(post).statusCode()).isEqualTo(200);
@@ -252,7 +265,7 @@ class HttpTest {
     void refusedConnection_isRetriedForPostAndByCause(RecordedEvents events) throws Exception {
         try (Socket port = Backend.refusing()) {
             URI uri = URI.create("http://127.0.0.1:" + port.getLocalPort());
-            assertThatThrownBy(() -> client.send(HttpRequest.newBuilder(uri)
+            assertThatThrownBy(() -> client.sendOnOneConnection(HttpRequest.newBuilder(uri)
                             .POST(BodyPublishers.noBody())
                             .build()))
                     .isInstanceOf(ConnectException.class);
@@ -266,8 +279,9 @@ class HttpTest {
         backend.answer(429, 200, 503, 200);
         backend.retryAfter = "3";
         RestClient rest = rest().mutate().baseUrl(backend.uri).build();
-        assertThat(client.call(() -> rest.get().retrieve().body(String.class))).isEqualTo("ok");
-        ResponseEntity<String> entity = client.call(() -> rest.get()
+        assertThat(client.search(() -> rest.get().retrieve().body(String.class)))
+                .isEqualTo("ok");
+        ResponseEntity<String> entity = client.search(() -> rest.get()
                 .retrieve()
                 .onStatus(any -> true, (request, response) -> {})
                 .toEntity(String.class));
@@ -298,7 +312,7 @@ class HttpTest {
     }
 
     interface Endpoint {
-        HttpResponse<String> send(String method) throws Exception;
+        HttpResponse<String> send(HttpMethod method) throws Exception;
     }
 
     @Classify(HttpFailures.class)
@@ -310,12 +324,13 @@ class HttpTest {
 
         Balanced(Backend... backends) {
             all = Stream.of(backends)
-                    .<Endpoint>map(each -> method -> Backend.CLIENT.send(each.request(method), BodyHandlers.ofString()))
+                    .<Endpoint>map(
+                            each -> method -> Backend.CLIENT.send(each.request(method.name()), BodyHandlers.ofString()))
                     .toList();
         }
 
         @Retry(jitter = 0)
-        int status(String method) throws Exception {
+        int status(HttpMethod method) throws Exception {
             return pool.send(method).statusCode();
         }
     }
@@ -325,7 +340,7 @@ class HttpTest {
         try (Backend second = new Backend()) {
             backend.answer(503);
             backend.retryAfter = "3600";
-            assertThat(new Balanced(backend, second).status("GET")).isEqualTo(200);
+            assertThat(new Balanced(backend, second).status(HttpMethod.GET)).isEqualTo(200);
         }
     }
 
@@ -337,9 +352,9 @@ class HttpTest {
             second.answer(503, 200);
             second.retryAfter = "7";
             Balanced balanced = new Balanced(backend, second);
-            assertThat(balanced.status("POST")).isEqualTo(503);
+            assertThat(balanced.status(HttpMethod.POST)).isEqualTo(503);
             assertThat(second.requests).hasValue(0);
-            assertThat(balanced.status("GET")).isEqualTo(200);
+            assertThat(balanced.status(HttpMethod.GET)).isEqualTo(200);
             assertThat(time.now()).isEqualTo(Duration.ofSeconds(7));
         }
     }

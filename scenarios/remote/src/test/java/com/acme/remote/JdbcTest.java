@@ -11,6 +11,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.runtime.classify.SqlFailures;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.redundancy.Pool;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
@@ -21,6 +22,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retries and pools over real JDBC connections repeat only a write that had no effect, and leak no connection. */
 @ReknitTest
@@ -41,6 +44,7 @@ class JdbcTest {
     private Server server;
 
     @Classify(SqlFailures.class)
+    @Idempotent
     static class Database {
         final List<? extends DataSource> all;
 
@@ -63,7 +67,21 @@ class JdbcTest {
 
         @Retry(maxRetries = 1, jitter = 0)
         @Idempotent(false)
+        @Classify(value = SqlFailures.class, connectsOnce = true)
         void execute(String sql) {
+            commit(sql);
+        }
+
+        /** Borrows a connection for each statement, as a {@code JdbcTemplate} does. */
+        @Retry(maxRetries = 1, jitter = 0)
+        @Idempotent(false)
+        void insertAndThen(Callable<?> between, String second) throws Exception {
+            commit("insert into orders values ('tea')");
+            between.call();
+            commit(second);
+        }
+
+        void commit(String sql) {
             try (Connection connection = all.get(0).getConnection();
                     Statement statement = connection.createStatement()) {
                 statement.execute(sql);
@@ -142,6 +160,28 @@ class JdbcTest {
             assertThatThrownBy(() -> new Database(sources).execute("call 1")).hasCauseInstanceOf(SQLException.class);
         }
         assertThat(events.of(Event.AttemptFailed.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void secondTransactionIsNotExecuted_firstIsNotRepeated(boolean exhaustsPool, RecordedEvents events)
+            throws SQLException {
+        HikariDataSource source = connect(new HikariDataSource(), 1);
+        source.setConnectionTimeout(250);
+        Database database = new Database(sources);
+        database.commit("create table orders (item varchar)");
+        List<Connection> held = new ArrayList<>();
+
+        assertThatThrownBy(() -> database.insertAndThen(
+                        () -> exhaustsPool && held.add(source.getConnection()), "call signal('40001', 'deadlock')"))
+                .hasCauseInstanceOf(SQLException.class);
+
+        assertThat(events.of(Event.AttemptFailed.class)).isEmpty();
+        assertThat(events.only(Notice.class).text()).contains("REPEAT_WITHHELD", "Classify.connectsOnce");
+        try (Connection connection = exhaustsPool ? held.get(0) : source.getConnection();
+                Statement statement = connection.createStatement()) {
+            assertThat(statement.executeUpdate("delete from orders")).isOne();
+        }
     }
 
     @Test

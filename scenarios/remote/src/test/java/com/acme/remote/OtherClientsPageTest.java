@@ -82,7 +82,7 @@ class OtherClientsPageTest {
 
         @Retry(maxRetries = 2, abortOn = CircuitBreakerOpenException.class)
         @CircuitBreaker
-        @Classify(SqlFailures.class)
+        @Classify(value = SqlFailures.class, connectsOnce = true)
         @Idempotent(false)
         void place(String item) throws SQLException {
             try (var connection = pool.getConnection();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Classify;
 import dev.reknit.Fallback;
 import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
@@ -57,6 +58,7 @@ class PoolCallsTest {
         CompletableFuture<String> later();
 
         @Idempotent(false)
+        @Classify(connectsOnce = true)
         default String charge() throws IOException, NoSuchCustomer {
             return find();
         }

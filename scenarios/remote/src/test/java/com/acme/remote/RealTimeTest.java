@@ -12,12 +12,14 @@ import dev.reknit.Retry;
 import dev.reknit.Strategy;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.redundancy.Members;
 import dev.reknit.runtime.redundancy.Pool;
 import dev.reknit.runtime.view.PoolView;
 import java.lang.management.ManagementFactory;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -77,6 +79,16 @@ class RealTimeTest {
         @Classify(HttpFailures.class)
         HttpResponse<String> classified(HttpResponse<String> response) {
             return response;
+        }
+
+        @Resilient
+        HttpResponse<String> resilient(HttpRequest request, HttpResponse<String> response) {
+            return response;
+        }
+
+        @Resilient
+        Object resilient(Object result) {
+            return result;
         }
 
         @Retry
@@ -144,6 +156,9 @@ class RealTimeTest {
             Guard.Body<Object, RuntimeException> body = () -> response;
             assertThat(bytesPerCall(() -> service.classified(response))).isZero();
             assertThat(bytesPerCall(() -> guard.call(body))).isZero();
+            HttpRequest request = backend.request("POST");
+            assertThat(bytesPerCall(() -> service.resilient(request, response))).isZero();
+            assertThat(bytesPerCall(() -> service.resilient("text"))).isZero();
         }
     }
 

@@ -71,6 +71,10 @@ class RedirectTest {
 
         @Redundant(from = "members")
         Payment payment;
+
+        @Redundant(from = "members")
+        @Classify(connectsOnce = true)
+        Payment onOneConnection;
     }
 
     private static HttpClient following() {
@@ -130,12 +134,12 @@ class RedirectTest {
     }
 
     @Test
-    void pool_failsOverOnlyIfTheClientFollowsNoRedirects() throws Exception {
+    void pool_failsOverOnlyIfTheClientIsDeclaredToConnectOnce() throws Exception {
         assertExecutedOnce(
                 () -> pool(following(), backend.request("POST")).payment.pay());
         HttpRequest refused =
                 HttpRequest.newBuilder(URI.create(backend.location)).build();
-        assertThat(pool(Backend.CLIENT, refused).payment.pay()).isEqualTo("second");
+        assertThat(pool(Backend.CLIENT, refused).onOneConnection.pay()).isEqualTo("second");
     }
 
     private static Pooled pool(HttpClient client, HttpRequest request) {

@@ -19,7 +19,6 @@ final class Verdict {
             WeaveCode.WRITE_NOT_COVERED,
             WeaveCode.NESTED_CALL_NOT_ATOMIC,
             WeaveCode.STATE_WRITTEN_CONCURRENTLY,
-            WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
             WeaveCode.REST_CLIENT_UNGUARDED,
             WeaveCode.STATE_MODULE_UNWOVEN,

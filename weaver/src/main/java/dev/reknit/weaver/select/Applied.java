@@ -39,6 +39,11 @@ public record Applied(
         fromRules = Map.copyOf(fromRules);
     }
 
+    /** Returns whether the annotation is on a class or interface, and not on a method that the member implements. */
+    boolean isOfType() {
+        return source == Source.CLASS && (inheritedFrom == null || inheritedFrom.indexOf('(') < 0);
+    }
+
     /** Creates an instance to which no rule contributes. */
     static Applied plain(
             PolicyAnnotation guard, AnnotationValues values, Source source, @Nullable String inheritedFrom) {

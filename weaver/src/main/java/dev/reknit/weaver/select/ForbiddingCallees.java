@@ -1,11 +1,14 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
-import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
@@ -19,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the calls by which a method may lose the right to be repeated: once a call that is not idempotent has started,
- * the enclosing calls are not retried. Not thread-safe.
+ * Warns of the calls by which a method may lose the right to be repeated: once a call that is not idempotent has
+ * started, the enclosing calls are not retried. Not thread-safe.
  */
 final class ForbiddingCallees {
     private final ClassPlan plan;
@@ -29,7 +32,7 @@ final class ForbiddingCallees {
     private final QualifierLookup lookup;
     private final CodeUses code;
 
-    ForbiddingCallees(ClassPlan plan, ClassIndex index, QualifierLookup lookup) {
+    private ForbiddingCallees(ClassPlan plan, ClassIndex index, QualifierLookup lookup) {
         this.plan = plan;
         this.type = plan.type();
         this.index = index;
@@ -37,12 +40,32 @@ final class ForbiddingCallees {
         this.code = new CodeUses(index);
     }
 
+    /** Returns the warnings for the undeclared methods of a class that have a repeating policy. */
+    static List<Problem> warnings(ClassPlan plan, ClassIndex index, Configured configured) {
+        QualifierLookup lookup = new QualifierLookup(plan.type(), index, configured);
+        ForbiddingCallees callees = new ForbiddingCallees(plan, index, lookup);
+        Problems problems = new Problems();
+        for (MethodPlan each : plan.methods()) {
+            Applied repeating = each.repeatingPolicy();
+            String callee =
+                    repeating == null || lookup.ofPlan(each).isDeclared() ? null : callees.findIn(each.method());
+            if (repeating != null && callee != null) {
+                problems.warning(
+                        WeaveCode.REPEAT_MAY_BE_WITHHELD,
+                        new Subject(plan.type(), each.method(), null, repeating.values(), index),
+                        "calls " + callee + ", which may not be idempotent; once such a call has started, this"
+                                + " method is not repeated; add @Idempotent to either method if executing it twice is"
+                                + " safe, or move that call out of this method");
+            }
+        }
+        return problems.all();
+    }
+
     /**
      * Returns the name of a method that may forbid the repetition of its callers, and that the given method calls
      * directly or through the methods and lambdas of its class; null if there is none.
      */
-    @Nullable
-    String findIn(MethodModel caller) {
+    private @Nullable String findIn(MethodModel caller) {
         // Search this class breadth-first. Calls of other classes are examined afterwards, when all used fields are
         // known.
         Use first = new Use(/* isField= */ false, type.name(), caller.name(), caller.descriptor());
@@ -128,7 +151,8 @@ final class ForbiddingCallees {
     }
 
     private boolean forbidsDirectly(ClassModel declaring, MethodModel method) {
-        return mayForbidRepeats(method, lookup.ofDeclaration(declaring, method)) && mayBeGuarded(declaring, method);
+        return mayForbidRepeats(method, lookup.ofDeclaration(declaring, method))
+                && lookup.mayBeGuarded(declaring, method);
     }
 
     private boolean forbidsThroughAny(List<FieldModel> pools, ClassModel poolInterface, MethodModel method) {
@@ -143,18 +167,5 @@ final class ForbiddingCallees {
     private boolean mayForbidRepeats(MethodModel method, Qualifiers qualifiers) {
         return qualifiers.isDeclaredNotIdempotent()
                 || (qualifiers.dependsOnRequest() && Requests.ofAnnotations(method, index) != Idempotency.IDEMPOTENT);
-    }
-
-    /** Returns whether calls of a method reach the runtime. A pool or a proxy may guard a method of an interface. */
-    private boolean mayBeGuarded(ClassModel owner, MethodModel method) {
-        Declarations declarations = new Declarations(owner, index);
-        for (PolicyAnnotation each : PolicyAnnotation.values()) {
-            if (each.tier() == PolicyAnnotation.Tier.ATTEMPTS
-                    && declarations.find(method, each.descriptor()).isPresent()) {
-                return true;
-            }
-        }
-        return owner.isInterface()
-                || method.annotation(PolicyAnnotation.IDEMPOTENT.descriptor()).isPresent();
     }
 }

@@ -30,12 +30,12 @@ public record MethodPlan(
     }
 
     /**
-     * Returns whether the method is declared not idempotent. Enclosing retries are informed of this when the method
-     * starts.
+     * Returns whether the method, or one that it implements, is declared not idempotent. Enclosing retries are informed
+     * of this when the method starts.
      */
     boolean forbidsRepeats() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
-        if (declared == null || declared.source() != Applied.Source.METHOD) {
+        if (declared == null || declared.isOfType()) {
             return false;
         }
         // A value of the wrong type keeps the method in the plan, where it is reported.
@@ -129,8 +129,36 @@ public record MethodPlan(
 
     /** Returns whether the admissions get the result, so that the runtime can classify it. */
     public boolean classifiesResults() {
+        // The default classifier of @Resilient inspects only objects.
         return applied(PolicyAnnotation.CLASSIFY) != null
-                && !method.descriptor().endsWith(")V");
+                ? !method.descriptor().endsWith(")V")
+                : method.descriptor().endsWith(";") && isResilient();
+    }
+
+    /** Returns whether a policy is a part of {@code @Resilient}, which classifies HTTP by default. */
+    boolean isResilient() {
+        for (Applied each : applied) {
+            if (each.values().written().presets() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the outermost policy that may execute the method more than once; null if there is none. */
+    @Nullable
+    Applied repeatingPolicy() {
+        for (Applied each : applied) {
+            boolean repeats = switch (each.guard()) {
+                case RETRY -> each.values().number("maxRetries") != 0;
+                case HEDGE, REDUNDANT -> true;
+                default -> false;
+            };
+            if (repeats) {
+                return each;
+            }
+        }
+        return null;
     }
 
     /** Whether attempts run on another thread, which requires a separate method for the body. */

@@ -22,6 +22,7 @@ final class QualifierLookup {
     private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
     private static final Type SQL_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/SqlFailures");
     private static final Type GRPC_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/GrpcFailures");
+    private static final String IS_IDEMPOTENT = "(Ljava/lang/reflect/Method;Ljava/util/List;)Z";
 
     private final ClassModel type;
     private final ClassIndex index;
@@ -53,10 +54,6 @@ final class QualifierLookup {
         /** Returns whether a SQL or gRPC call is idempotent only by default. */
         boolean isUndeclaredSqlOrGrpc() {
             return !isDeclared() && !has(HTTP_FAILURES) && (has(SQL_FAILURES) || has(GRPC_FAILURES));
-        }
-
-        boolean hasClassifier() {
-            return classify != null && classify.values().get("value") instanceof List<?> all && !all.isEmpty();
         }
 
         private boolean has(Type classifier) {
@@ -97,6 +94,43 @@ final class QualifierLookup {
                 findPoolQualifier(pool, poolInterface, method, PolicyAnnotation.CLASSIFY),
                 configured.declaresIdempotency(type, pool.name())
                         || configured.declaresIdempotency(poolInterface, method.name()));
+    }
+
+    /** Returns whether a classifier of the application decides on the idempotency of each call. */
+    boolean decidesIdempotency(Qualifiers qualifiers) {
+        if (qualifiers.classify != null && qualifiers.classify.values().get("value") instanceof List<?> classifiers) {
+            for (Object each : classifiers) {
+                ClassModel found = each instanceof Type named
+                        ? index.find(named.getInternalName()).orElse(null)
+                        : null;
+                for (ClassModel declaring : found == null ? List.<ClassModel>of() : withSupertypes(found)) {
+                    if (!declaring.name().equals("dev/reknit/Classifier")
+                            && declaring.method("isIdempotent", IS_IDEMPOTENT).isPresent()) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the retry of a method of any class is a part of {@code @Resilient}. */
+    boolean isResilient(ClassModel owner, MethodModel method) {
+        Declarations.Found retry = find(owner, method, PolicyAnnotation.RETRY);
+        return retry != null && retry.annotation().presets() != null;
+    }
+
+    /** Returns whether calls of a method reach the runtime. A pool or a proxy may guard a method of an interface. */
+    boolean mayBeGuarded(ClassModel owner, MethodModel method) {
+        Declarations declarations = new Declarations(owner, index);
+        for (PolicyAnnotation each : PolicyAnnotation.values()) {
+            if (each.tier() == PolicyAnnotation.Tier.ATTEMPTS
+                    && declarations.find(method, each.descriptor()).isPresent()) {
+                return true;
+            }
+        }
+        return owner.isInterface()
+                || method.annotation(PolicyAnnotation.IDEMPOTENT.descriptor()).isPresent();
     }
 
     /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */

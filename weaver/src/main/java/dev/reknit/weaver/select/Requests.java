@@ -10,6 +10,7 @@ import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -19,13 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class Requests {
     private Requests() {}
 
-    /** Returns whether a parameter or the result has a type that shows the HTTP method. */
-    static boolean areInSignature(MethodModel method, ClassIndex index) {
+    /** Returns whether a parameter has a type that shows the HTTP method. */
+    static boolean isAmongParameters(MethodModel method, ClassIndex index) {
         for (Type each : method.parameters()) {
             if (each.getSort() == Type.OBJECT && showsMethod(each.getInternalName(), index)) {
                 return true;
             }
         }
+        return false;
+    }
+
+    /** Returns whether the result is a response that shows its HTTP method. A failure has no such response. */
+    static boolean returnsResponse(MethodModel method, ClassIndex index) {
         TypeUse result = Signatures.sourceResult(method);
         if (!method.isSuspend()
                 && (method.isAsynchronous() || DeferredWork.isGuarded(method, index))
@@ -37,6 +43,10 @@ final class Requests {
     }
 
     private static boolean showsMethod(String type, ClassIndex index) {
+        // The JDK's other types, which most signatures consist of, need not load the readers of the clients.
+        if (RawClassFile.isPlatform(type) && !type.startsWith("java/net/http/")) {
+            return false;
+        }
         return HttpMessages.typesWithMethod().stream()
                 .anyMatch(each -> index.isSubtype(type, each.replace('.', '/')).orElse(false));
     }

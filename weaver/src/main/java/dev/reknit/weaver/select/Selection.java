@@ -70,6 +70,7 @@ public final class Selection {
     private final RecordedMethods recorded;
     private final PolicyLookup lookup;
     private final UnappliedAnnotations unapplied;
+    private final UndeclaredIdempotency undeclared;
 
     // The parts of the plan.
     private final List<MethodPlan> methods = new ArrayList<>();
@@ -95,7 +96,7 @@ public final class Selection {
      */
     private @Nullable JournalChoice journal;
 
-    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, boolean hints) {
+    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
         this.hints = hints;
         this.type = type;
         this.index = index;
@@ -103,6 +104,7 @@ public final class Selection {
         this.origins = new Origins(type, index);
         this.lookup = new PolicyLookup(type, index, rules, origins, recorded);
         this.unapplied = new UnappliedAnnotations(type, index, origins);
+        this.undeclared = new UndeclaredIdempotency(type, index, configured);
         String failure = rules.failure();
         if (failure != null) {
             problems.add(new Problem(Problem.Severity.ERROR, type.binaryName(), "", "", null, null, failure));
@@ -116,7 +118,7 @@ public final class Selection {
      */
     public static ClassPlan select(
             ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
-        Selection selection = new Selection(type, index, rules, hints);
+        Selection selection = new Selection(type, index, rules, configured, hints);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
             selection.problems.addAll(selection.unapplied.ofGeneratedClass());
         } else {
@@ -133,7 +135,7 @@ public final class Selection {
     private void checkWholePlan(Configured configured) {
         problems.addAll(UncoveredMethods.problems(type, index, origins));
         problems.addAll(StateGaps.warnings(plan(), index));
-        problems.addAll(UndeclaredIdempotency.warnings(plan(), index, configured));
+        problems.addAll(ForbiddingCallees.warnings(plan(), index, configured));
         problems.addAll(UnprefixedAttributes.warnings(plan(), index));
         problems.addAll(InterfaceMethods.warnings(type, index));
         if (hints) {
@@ -373,6 +375,12 @@ public final class Selection {
             boolean lacksDurableClass = each.guard() == PolicyAnnotation.JOURNALED && durable == null;
             canGuard &= validate(method, each, ofMethod) && !lacksDurableClass;
         }
+        Problems ofRepeats = new Problems();
+        if (canGuard) {
+            undeclared.check(new MethodPlan(method, applied), ofRepeats);
+            ofMethod.addAll(ofRepeats.all());
+            canGuard = !ofRepeats.hasErrors();
+        }
         problems.addAll(ofMethod);
         if (canGuard) {
             warnOfCallerLookups(method, applied.get(0));
@@ -526,6 +534,9 @@ public final class Selection {
                 Applied applied = PolicyLookup.plainPolicy(guard, own.get(), Applied.Source.FIELD);
                 Problems found = new Problems();
                 Checks.check(new Subject(type, null, field, applied.values(), index), found);
+                if (!found.hasErrors()) {
+                    undeclared.checkPool(field, applied, found);
+                }
                 problems.addAll(found.all());
                 if (!found.hasErrors()) {
                     fields.add(new ClassPlan.FieldPlan(field, applied));

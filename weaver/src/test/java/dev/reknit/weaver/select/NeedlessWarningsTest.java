@@ -10,10 +10,8 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
-import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -74,22 +72,6 @@ class NeedlessWarningsTest {
     }
 
     @Resilient
-    static class Client {
-        public int first(HttpURLConnection connection) throws IOException {
-            return connection.getResponseCode();
-        }
-
-        public int second(HttpURLConnection connection) throws IOException {
-            return connection.getResponseCode();
-        }
-
-        @Resilient(timeout = 100)
-        public int own(HttpURLConnection connection) throws IOException {
-            return connection.getResponseCode();
-        }
-    }
-
-    @Resilient
     @Retention(RetentionPolicy.RUNTIME)
     @interface Remote {
         long callTimeout() default 1;
@@ -119,13 +101,6 @@ class NeedlessWarningsTest {
         assertThat(warnings(Prices.class, WeaveCode.WRITE_NOT_COVERED))
                 .map(each -> each.member() + " " + each.attribute())
                 .containsExactly("writing(NeedlessWarningsTest$Quote) Journaled");
-    }
-
-    @Test
-    void missingClassifier_isReportedOnceForEachAnnotation() {
-        assertThat(warnings(Client.class, WeaveCode.HTTP_CLASSIFIER_MISSING))
-                .map(Problem::member)
-                .containsExactlyInAnyOrder("first(HttpURLConnection)", "own(HttpURLConnection)");
     }
 
     private static List<Problem> warnings(Class<?> type, WeaveCode code) {

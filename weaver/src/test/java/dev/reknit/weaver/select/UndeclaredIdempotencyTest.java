@@ -3,12 +3,14 @@ package dev.reknit.weaver.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Classifier;
 import dev.reknit.Classify;
 import dev.reknit.Hedge;
 import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.classify.GrpcFailures;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.classify.SqlFailures;
@@ -16,16 +18,23 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.HttpURLConnection;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The build and the agent warn where the annotations do not show whether a call is repeated. */
-@SuppressWarnings({"NullAway", "UnusedVariable"})
+/** The build asks for {@code @Idempotent} where a policy may repeat an effect that the runtime cannot see. */
+@SuppressWarnings({"NullAway", "UnusedVariable", "FutureReturnValueIgnored"})
 class UndeclaredIdempotencyTest {
     @Classify(HttpFailures.class)
     @CircuitBreaker
@@ -85,9 +94,12 @@ class UndeclaredIdempotencyTest {
         @Classify(HttpFailures.class)
         Callable<String> ofPlatform;
 
+        @Redundant(from = "members")
+        Api byDefault;
+
         @Retry
-        void throughUndeclared() {
-            undeclared.list();
+        void throughOrder() {
+            byDefault.order();
         }
 
         @Retry
@@ -139,27 +151,232 @@ class UndeclaredIdempotencyTest {
         }
     }
 
-    private static List<Problem> problems(Class<?> type, WeaveCode code) {
+    private static List<Problem> problems(Class<?> type) {
         ClassIndex index = ClassIndex.of(type.getClassLoader());
         byte[] classFile = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));
-        return Weaver.standard().weave(classFile, index).report().problems().stream()
-                .filter(each -> each.code() == code)
+        return Weaver.standard().weave(classFile, index).report().problems();
+    }
+
+    private static List<Problem> problems(Class<?> type, WeaveCode code) {
+        return problems(type).stream().filter(each -> each.code() == code).toList();
+    }
+
+    /** Returns the members with an error, after checking that each error names the remedy. */
+    private static List<String> refused(Class<?> type) {
+        List<Problem> errors = problems(type).stream()
+                .filter(each -> each.severity() == Problem.Severity.ERROR)
+                .toList();
+        assertThat(errors).allMatch(each -> each.message().contains("; add @Idempotent"));
+        return errors.stream()
+                .map(each -> each.member().replaceFirst("\\(.*", ""))
                 .toList();
     }
 
-    @Test
-    void methodWithoutDeclarationOrRequest_isReportedWithTheAnnotationToAdd() {
-        assertThat(problems(Client.class, WeaveCode.IDEMPOTENCY_UNDECLARED))
-                .allMatch(each -> each.line().contains("add @Idempotent if"))
-                .map(Problem::member)
-                .containsExactly("undeclared()", "several()");
+    @Retry
+    @Classify(HttpFailures.class)
+    static class Classified {
+        Callable<HttpResponse<String>> client;
+
+        void hidden() throws Exception {
+            client.call();
+        }
+
+        HttpResponse<String> onlyInResult() throws Exception {
+            return client.call();
+        }
+
+        void byArgument(HttpRequest request) throws Exception {
+            client.call();
+        }
+
+        @Idempotent(false)
+        void declared() throws Exception {
+            client.call();
+        }
+
+        Object getter() {
+            return client;
+        }
     }
 
     @Test
-    void pool_isReportedWithItsUndeclaredMethods() {
-        List<Problem> problems = problems(Pools.class, WeaveCode.IDEMPOTENCY_UNDECLARED);
-        assertThat(problems).map(Problem::member).containsExactly("undeclared", "ofPlatform");
-        assertThat(problems.get(0).message()).startsWith("cannot read the request of list(), so");
+    void httpClassifier_needsARequestOrADeclaration_onlyIfAPolicyRepeats() {
+        assertThat(refused(Classified.class)).containsExactly("hidden", "onlyInResult");
+        assertThat(refused(Client.class)).isEmpty();
+    }
+
+    static class Transport {
+        HttpClient http;
+
+        Object send() {
+            return http.sendAsync(null, null);
+        }
+
+        @Idempotent
+        Object declared() {
+            return send();
+        }
+
+        @Resilient
+        Object guarded(HttpRequest request) {
+            return send();
+        }
+    }
+
+    static class SubTransport extends Transport {}
+
+    static class ByKey implements Classifier {
+        @Override
+        public boolean isIdempotent(Method method, List<Object> arguments) {
+            return !arguments.isEmpty();
+        }
+    }
+
+    @Resilient
+    static class Presets {
+        SubTransport transport;
+
+        int direct(HttpURLConnection connection) throws IOException {
+            return connection.getResponseCode();
+        }
+
+        Object byLambdaAndOtherClass() {
+            return Optional.of(transport).map(each -> each.send());
+        }
+
+        @Classify(causes = true)
+        Object withoutAClassifier() {
+            return transport.send();
+        }
+
+        CompletableFuture<HttpResponse<String>> byResponse(Supplier<CompletableFuture<HttpResponse<String>>> client) {
+            return client.get();
+        }
+
+        Object byArgument(HttpRequest request) {
+            return transport.send();
+        }
+
+        @Idempotent(false)
+        Object declared() {
+            return transport.send();
+        }
+
+        @Classify(ByKey.class)
+        Object decidedByItsClassifier() {
+            return transport.send();
+        }
+
+        Object ofDeclaredCalls() {
+            return List.of(transport.declared(), transport.guarded(null));
+        }
+
+        int withoutHttp(int[] all) {
+            return all.clone().length;
+        }
+    }
+
+    static class PlainRetry {
+        @Retry
+        Object send(Transport transport) {
+            return transport.send();
+        }
+    }
+
+    @Test
+    void resilient_needsADeclarationForARequestOutsideItsArguments() {
+        assertThat(refused(Presets.class))
+                .containsExactly("direct", "byLambdaAndOtherClass", "withoutAClassifier", "byResponse");
+        assertThat(refused(PlainRetry.class)).isEmpty();
+    }
+
+    static class Member implements Runnable {
+        @Override
+        public void run() {
+            new Transport().send();
+        }
+    }
+
+    static class HttpPools {
+        List<Member> members;
+        List<Callable<Object>> lambdas = List.of(() -> new Transport().send());
+        List<Api> unknown;
+
+        @Redundant(from = "members")
+        Runnable ofClasses;
+
+        @Redundant(from = "lambdas")
+        Callable<Object> ofLambdas;
+
+        @Redundant(from = "members")
+        @Idempotent(false)
+        Runnable declared;
+
+        @Redundant(from = "unknown")
+        Api withoutHttp;
+    }
+
+    @Test
+    void pool_isRefusedWithItsUndeclaredMethods() {
+        assertThat(refused(Pools.class)).containsExactly("undeclared", "ofPlatform");
+        assertThat(problems(Pools.class).get(0).message()).contains(", in list();");
+        assertThat(refused(HttpPools.class)).containsExactly("ofClasses", "ofLambdas");
+    }
+
+    static class Payments {
+        @Idempotent(false)
+        void charge() {}
+
+        CompletableFuture<Void> chargeLater() {
+            return CompletableFuture.runAsync(this::charge);
+        }
+    }
+
+    record Charge(Payments payments) implements Runnable {
+        @Override
+        public void run() {
+            payments.charge();
+        }
+    }
+
+    @Retry
+    static class Checkout {
+        Payments payments;
+
+        void byAnotherClass() {
+            payments.chargeLater().join();
+        }
+
+        void byATask(ExecutorService executor) {
+            executor.submit(new Charge(payments));
+        }
+
+        void byAnArgument() {
+            elsewhere(payments::charge);
+        }
+
+        @Idempotent(false)
+        void declared() {
+            elsewhere(payments::charge);
+        }
+
+        void afterOtherWork() {
+            elsewhere(() -> {});
+            payments.charge();
+        }
+
+        void byALambdaOnThisThread() {
+            List.of(1).forEach(each -> payments.charge());
+        }
+
+        private static void elsewhere(Runnable task) {
+            new Thread(task).start();
+        }
+    }
+
+    @Test
+    void effectOnAnotherThread_needsADeclaration() {
+        assertThat(refused(Checkout.class)).containsExactly("byAnotherClass", "byATask", "byAnArgument");
     }
 
     @Test
@@ -173,7 +390,7 @@ class UndeclaredIdempotencyTest {
                         "ofOwnMethod() calls charge()");
         assertThat(problems(Pools.class, WeaveCode.REPEAT_MAY_BE_WITHHELD))
                 .map(Problem::member)
-                .containsExactly("throughUndeclared()");
+                .containsExactly("throughOrder()");
     }
 
     @Classify(SqlFailures.class)
@@ -200,9 +417,7 @@ class UndeclaredIdempotencyTest {
     }
 
     @Test
-    void sqlAndGrpcCalls_areReportedIfAPolicyRepeatsThem() {
-        assertThat(problems(Orders.class, WeaveCode.IDEMPOTENCY_UNDECLARED))
-                .map(Problem::member)
-                .containsExactlyInAnyOrder("place()", "quote()", "pool");
+    void sqlAndGrpcCalls_needADeclarationIfAPolicyRepeatsThem() {
+        assertThat(refused(Orders.class)).containsExactlyInAnyOrder("place", "quote", "pool");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.reknit.Classify;
 import dev.reknit.Idempotent;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.Retry;
@@ -197,7 +198,7 @@ abstract class LostCommits {
                 "pay",
                 policy(Retry.class).with(Retry::maxRetries, 2),
                 policy(Idempotent.class).with(Idempotent::value, false),
-                Guard.classify(SqlFailures.class));
+                Guard.classify(SqlFailures.class).with(Classify::connectsOnce, true));
     }
 
     private void cutAt(Pattern request, Cell cell) {

@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * status is an answer. {@code Retry-After} gives the delay.
  *
  * <p>A call that may have been executed is repeated only if it is declared {@link dev.reknit.Idempotent}, or its request
- * has an idempotent HTTP method, such as GET or PUT. The request is read from the arguments, the result, or the
- * annotation of a client interface. The build warns of a method that has none of these.
+ * has an idempotent HTTP method, such as GET or PUT. The request is read from the arguments, or from the annotation of
+ * a client interface. The build rejects a repeated method that has none of these.
+ *
+ * <p>{@code @Resilient} and pools use this classifier without naming it.
  */
 public final class HttpFailures implements Classifier, ReadsHttp {
     private static final String AWS = "software.amazon.awssdk.core.exception.";

@@ -9,8 +9,7 @@ import dev.reknit.runtime.internal.SqlCondition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies a {@code SQLException} by its SQL state, also as the cause of a Spring or JPA exception. The guarded
- * method must contain the whole transaction.
+ * Classifies a {@code SQLException} by its SQL state, also as the cause of a Spring or JPA exception.
  *
  * <p>A failure to get a connection, also at a connection limit, is {@linkplain Verdict#NOT_EXECUTED not executed}. A
  * lost connection or transaction, a failed reconnection on an open connection, and a timeout are {@linkplain
@@ -19,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * state, their error code decides.
  *
  * <p>A transaction may have committed although its connection was lost, so declare whether the method is
- * {@link dev.reknit.Idempotent}. An undeclared method is retried, and the build warns of it.
+ * {@link dev.reknit.Idempotent}. The build rejects a repeated method that is undeclared. One that is not
+ * idempotent is retried only if {@code Classify.connectsOnce} declares that it has one transaction on one connection.
  */
 public final class SqlFailures implements Classifier {
     private static final Getter STATE = Getter.of("getSQLState", "java.sql.SQLException");

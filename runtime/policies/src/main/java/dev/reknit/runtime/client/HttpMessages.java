@@ -207,17 +207,17 @@ public final class HttpMessages {
 
     // ---- types
 
-    /** Returns the names of the types whose objects are {@linkplain #isReadable readable}. */
-    static List<String> readableTypes() {
-        return typesWithStatus();
-    }
-
     /** Returns the names of the types whose objects show the HTTP method of their request. */
     public static List<String> typesWithMethod() {
         return Stream.concat(
                         TO_METHOD.stream().flatMap(each -> each.owners().stream()), Stream.of("retrofit2.Response"))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns whether a type is one of {@link #typesWithMethod}, or a subtype of one. */
+    public static boolean showsMethod(Class<?> type) {
+        return ERROR_BODY.isOf(type) || TO_METHOD.stream().anyMatch(each -> each.isOf(type));
     }
 
     /** Returns the names of the types whose status this class can read. */
@@ -308,14 +308,6 @@ public final class HttpMessages {
                 ? ofJdk.orElse(null)
                 : OKHTTP_PREVIOUS.read(response);
         return idempotency(previous);
-    }
-
-    /**
-     * Returns whether a response or exception would not show a redirect, as is the case for Spring, Feign and Apache.
-     */
-    public static boolean hidesRedirects(Object outcome) {
-        Class<?> type = unwrap(outcome).getClass();
-        return isReadable(type) && !JDK_PREVIOUS.isOf(type) && !OKHTTP_PREVIOUS.isOf(type) && !AWS_STATUS.isOf(type);
     }
 
     /** Returns whether an exception of Spring shows that a response has arrived, but its body cannot be converted. */

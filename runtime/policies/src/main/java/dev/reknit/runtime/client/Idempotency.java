@@ -3,7 +3,7 @@ package dev.reknit.runtime.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an annotation, an argument, an outcome or a piece of code shows about the idempotency of its requests. The
+ * What an annotation, an argument or an outcome shows about the idempotency of its requests. The
  * constants are ordered from the weakest claim to the strongest.
  */
 public enum Idempotency {
@@ -11,8 +11,6 @@ public enum Idempotency {
     NO_REQUEST,
     /** All requests are idempotent. */
     IDEMPOTENT,
-    /** There may be a request whose method is not visible. */
-    UNKNOWN,
     /** A request is not idempotent. */
     NOT_IDEMPOTENT;
 
@@ -33,13 +31,5 @@ public enum Idempotency {
     /** Combines the claims about two requests that are both sent. */
     public Idempotency and(Idempotency other) {
         return compareTo(other) >= 0 ? this : other;
-    }
-
-    /**
-     * Combines two views of the same call. If one view shows the HTTP method, it resolves an {@link #UNKNOWN} in the
-     * other.
-     */
-    public Idempotency or(Idempotency other) {
-        return and(other) == UNKNOWN && (this == IDEMPOTENT || other == IDEMPOTENT) ? IDEMPOTENT : and(other);
     }
 }

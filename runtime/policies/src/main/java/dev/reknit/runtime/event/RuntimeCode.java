@@ -5,8 +5,6 @@ import static dev.reknit.runtime.event.Severity.ERROR;
 import static dev.reknit.runtime.event.Severity.INFO;
 import static dev.reknit.runtime.event.Severity.WARN;
 
-import org.jspecify.annotations.Nullable;
-
 /** The codes for ineffective policies, leases and replicas, and for failures of the runtime and the agent. */
 public enum RuntimeCode implements Condition {
     DEFERRED_RESULT_UNGUARDED("plan", WARN, "deferred work of a result is not guarded", "resultType fix", ""),
@@ -174,13 +172,5 @@ public enum RuntimeCode implements Condition {
     @Override
     public Definition definition() {
         return definition;
-    }
-
-    /** {@inheritDoc} For {@link #REPEAT_WITHHELD}, the last three values are optional. */
-    @Override
-    public Notice with(@Nullable Object... values) {
-        return this == REPEAT_WITHHELD && values.length == 3
-                ? Condition.super.with(values[0], values[1], values[2], "", "", "none")
-                : Condition.super.with(values);
     }
 }

@@ -7,8 +7,6 @@ public enum WeaveCode implements Condition {
     ATTRIBUTE_INEFFECTIVE("annotation attribute is ineffective"),
     ATTRIBUTE_VALUE_AMBIGUOUS("configured attribute value is ambiguous"),
     COMPOSED_ATTRIBUTE_IGNORED("attribute of a composed annotation does not reach its policy"),
-    IDEMPOTENCY_UNDECLARED("idempotency of a remote call is not declared"),
-    HTTP_CLASSIFIER_MISSING("HTTP call with @Resilient has no classifier"),
     REPEAT_MAY_BE_WITHHELD("repeated method calls one that may stop its repetition"),
     METHOD_DEFERS_WORK("method defers work beyond its annotations"),
     METHOD_CALLER_SENSITIVE("woven method sees its own class as its caller"),

@@ -18,9 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a class file the methods and fields that each method uses, and the attributes of annotations. The class
+ * Reads from a class file the methods that each method uses, and the attributes of annotations. The class
  * file layout is defined in the JVM specification, chapters 4 and 6. The runtime rather than the weaver reads the file,
- * because pool members, lambdas, the helper methods of workflows and classes under an aspect are not woven.
+ * because the helper methods of workflows and classes under an aspect are not woven.
  *
  * <p>Each request parses the file into a new instance ({@link #parse}), which keeps the constant pool and the raw
  * instructions. {@link #uses} then decodes the instructions. A <i>member</i> is identified by its name followed by its
@@ -28,13 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClassCode {
     // Opcodes (JVMS 6.5).
-    private static final int GETSTATIC = 178;
-    private static final int GETFIELD = 180;
     private static final int INVOKEVIRTUAL = 182;
     private static final int INVOKEINTERFACE = 185;
     private static final int INVOKEDYNAMIC = 186;
-    private static final int IF_ACMPEQ = 165;
-    private static final int IF_ACMPNE = 166;
     private static final int TABLESWITCH = 170;
     private static final int LOOKUPSWITCH = 171;
     private static final int WIDE = 196;
@@ -75,22 +71,15 @@ public final class ClassCode {
             + "33333553231133110433"
             + "55";
 
-    /** How code uses a member. */
+    /** How code uses a method. */
     public enum Kind {
         CALL,
         /** The method is the code of a lambda, or the target of a method reference. */
-        LAMBDA,
-        STATIC_FIELD,
-        FIELD
+        LAMBDA
     }
 
-    /**
-     * One use of a member.
-     *
-     * @param owner the binary name of the class that the code names
-     * @param factory for a lambda, a descriptor of its captured values and its interface; otherwise empty
-     */
-    public record Use(Kind kind, String owner, String name, String descriptor, String factory) {}
+    /** One use of a method. */
+    public record Use(Kind kind, String name, String descriptor) {}
 
     /**
      * An entry of the constant pool, whose tag determines the meaning of its two operands. This class reads these:
@@ -319,10 +308,7 @@ public final class ClassCode {
         return uses;
     }
 
-    /**
-     * Returns the uses at the given offsets, or at all if that is null. Writes of fields are omitted, and so is a
-     * static field that the next instruction compares by identity.
-     */
+    /** Returns the uses at the given offsets, or at all if that is null. */
     private List<Use> usesInMethod(ByteBuffer instructions, @Nullable BitSet offsets) throws IOException {
         List<Use> uses = new ArrayList<>();
         for (int at = 0; at < instructions.limit(); at += length(instructions, at)) {
@@ -330,21 +316,13 @@ public final class ClassCode {
                 continue;
             }
             int opcode = Byte.toUnsignedInt(instructions.get(at));
-            if (opcode == GETFIELD) {
-                uses.add(use(Kind.FIELD, instructions.getChar(at + 1), ""));
-            } else if (opcode == GETSTATIC && !isComparison(Byte.toUnsignedInt(instructions.get(at + 3)))) {
-                uses.add(use(Kind.STATIC_FIELD, instructions.getChar(at + 1), ""));
-            } else if (opcode >= INVOKEVIRTUAL && opcode <= INVOKEINTERFACE) {
-                uses.add(use(Kind.CALL, instructions.getChar(at + 1), ""));
+            if (opcode >= INVOKEVIRTUAL && opcode <= INVOKEINTERFACE) {
+                uses.add(use(Kind.CALL, instructions.getChar(at + 1)));
             } else if (opcode == INVOKEDYNAMIC) {
                 addLambda(constant(instructions.getChar(at + 1)), uses);
             }
         }
         return uses;
-    }
-
-    private static boolean isComparison(int opcode) {
-        return opcode == IF_ACMPEQ || opcode == IF_ACMPNE;
     }
 
     /**
@@ -355,7 +333,7 @@ public final class ClassCode {
         for (int each : bootstrapArguments.get(site.first)) {
             Constant argument = constant(each);
             if (argument.tag == METHOD_HANDLE && argument.first >= REF_INVOKE_VIRTUAL) {
-                uses.add(use(Kind.LAMBDA, argument.second, string(constant(site.second).second)));
+                uses.add(use(Kind.LAMBDA, argument.second));
             }
         }
     }
@@ -375,11 +353,9 @@ public final class ClassCode {
         };
     }
 
-    private Use use(Kind kind, int index, String factory) throws IOException {
-        Constant member = constant(index);
-        Constant signature = constant(member.second);
-        String owner = string(constant(member.first).first).replace('/', '.');
-        return new Use(kind, owner, string(signature.first), string(signature.second), factory);
+    private Use use(Kind kind, int index) throws IOException {
+        Constant signature = constant(constant(index).second);
+        return new Use(kind, string(signature.first), string(signature.second));
     }
 
     private Constant constant(int index) throws IOException {

@@ -107,6 +107,10 @@ public final class AttemptMark {
         return this;
     }
 
+    boolean isRoot() {
+        return parent == null;
+    }
+
     boolean isShared() {
         return shared;
     }

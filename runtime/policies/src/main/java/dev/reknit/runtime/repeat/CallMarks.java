@@ -59,6 +59,11 @@ public final class CallMarks {
         return new CallMarks(name, inherited, /* isCounted= */ false, UNMARKED);
     }
 
+    /** Returns whether the call was made within an attempt that has a mark. */
+    public boolean isNested() {
+        return !enclosing.isRoot();
+    }
+
     /** Discards the mark of the first attempt, because that attempt never ran. */
     public synchronized void discardAttempt() {
         endAttempts();

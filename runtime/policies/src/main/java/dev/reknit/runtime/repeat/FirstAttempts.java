@@ -21,7 +21,7 @@ public final class FirstAttempts {
     public enum Effect {
         /** The calls are idempotent, and set no mark. */
         NONE,
-        /** Whether a call is idempotent depends on its arguments or its code. */
+        /** Whether a call is idempotent depends on its arguments or its outcome. */
         DEPENDS,
         /** The calls are not idempotent, and always mark the enclosing calls. */
         MARKS

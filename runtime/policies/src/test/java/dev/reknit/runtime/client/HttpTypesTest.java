@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class HttpTypesTest {
     @Test
     void packages_coverEveryReadableType() {
-        assertThat(HttpMessages.readableTypes())
+        assertThat(HttpMessages.typesWithStatus())
                 .isNotEmpty()
                 .allMatch(type -> HttpTypes.PACKAGES.stream().anyMatch(type::startsWith));
     }

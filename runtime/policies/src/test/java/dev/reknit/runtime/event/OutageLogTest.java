@@ -72,15 +72,6 @@ class OutageLogTest {
     }
 
     @Test
-    void withheldRepeat_canBeCreatedFromThreeValues() {
-        assertThat(RuntimeCode.REPEAT_WITHHELD
-                        .with(SITE, "a POST", "look it up")
-                        .values())
-                .containsEntry("reason", "a POST")
-                .containsEntry("fix", "look it up");
-    }
-
-    @Test
     void failuresAndInstancesDiffer_stderrHasEachCodeOncePerSite() {
         List<Event> printed = new ArrayList<>();
         ErrorStream stderr = new ErrorStream(printed::add);

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init") // The weaver assigns the pool.
 class BreakerCallersTest {
     private final Bank bank = new Bank();
-    final List<Gateway> gateways = List.of(() -> bank.run(this::charge), () -> this.charges++);
+    final List<Gateway> gateways = List.of(() -> bank.request(this::charge), () -> this.charges++);
 
     @Redundant(from = "gateways")
     Gateway gateway;
@@ -50,12 +50,18 @@ class BreakerCallersTest {
 
     interface Gateway {
         @Idempotent(false)
+        @Classify(connectsOnce = true)
         void pay();
     }
 
     @CircuitBreaker(name = "bank", delay = 1_000)
     static class Bank {
         void run(Runnable body) {
+            body.run();
+        }
+
+        @Idempotent(false)
+        void request(Runnable body) {
             body.run();
         }
 
@@ -89,9 +95,10 @@ class BreakerCallersTest {
 
     @Retry(delay = 2_000)
     @Idempotent(false)
+    @Classify(connectsOnce = true)
     @CircuitBreaker
     void delegate(Runnable body) {
-        bank.run(body);
+        bank.request(body);
     }
 
     /** The breaker opens during the first charge, and rejects the call for its receipt. */
@@ -145,12 +152,14 @@ class BreakerCallersTest {
     @Test
     void anotherBreakerWithTheSameNameRejects_paymentIsMadeByALaterAttempt(VirtualTime time) {
         var breaker = Guard.policy(CircuitBreaker.class).with(CircuitBreaker::name, "shop");
-        Guard branch = Guard.of("branch", breaker.with(CircuitBreaker::scope, BreakerScope.KEY));
+        Guard branch =
+                Guard.of("branch", breaker.with(CircuitBreaker::scope, BreakerScope.KEY), Guard.idempotent(false));
         Guard payment = Guard.of(
                 "payment",
                 breaker,
                 Guard.policy(Retry.class).with(Retry::delay, 2_000L),
-                Guard.policy(Idempotent.class).with(Idempotent::value, false));
+                Guard.policy(Classify.class).with(Classify::connectsOnce, true),
+                Guard.idempotent(false));
         branch.call("north", () -> 0);
         var branches = Reknit.circuitBreakers().overAllKeys().get(0);
         branches.forceOpen();

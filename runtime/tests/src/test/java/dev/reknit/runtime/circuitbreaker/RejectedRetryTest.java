@@ -37,7 +37,7 @@ class RejectedRetryTest {
 
     interface Provider {
         @Idempotent(false)
-        @Classify(Throttling.class)
+        @Classify(value = Throttling.class, connectsOnce = true)
         String pay() throws Exception;
     }
 
@@ -101,14 +101,12 @@ class RejectedRetryTest {
         assertChargedOnlyByFirstBank();
     }
 
-    /** Without a stack trace or a declaration, the refused connection may be that of a redirect. */
+    /** The inner call is not declared, so its refused connection may follow a request. */
     @Test
     void refusedConnectionProvesNothing_isChargedOnce() {
-        ConnectException refused = new ConnectException();
-        refused.setStackTrace(new StackTraceElement[0]);
         firstBank = () -> bank.get(() -> {
             charge("first");
-            return openBreakerAndThrow(refused);
+            return openBreakerAndThrow(new ConnectException());
         });
         assertChargedOnlyByFirstBank();
     }

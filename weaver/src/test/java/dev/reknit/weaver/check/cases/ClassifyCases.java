@@ -16,6 +16,7 @@ final class ClassifyCases {
     static class Methods {
         @Retry(retryOn = IOException.class)
         @Classify(value = HttpFailures.class, failIf = "isOutage", causes = true)
+        @Idempotent
         void right() {}
 
         @Classify(value = Classifier.class, failIf = "isOutage", retryIf = "missing", maxRetryAfter = -1)

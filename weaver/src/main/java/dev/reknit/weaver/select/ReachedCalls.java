@@ -1,0 +1,249 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.select.QualifierLookup.Qualifiers;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the calls of a method through the application's classes, to find those whose repetition the runtime could not
+ * prevent. The result decides only whether the build asks for a declaration, and never what a call does. Calls of
+ * abstract methods are not followed. Not thread-safe.
+ */
+final class ReachedCalls {
+    /** Limits the class files that are read for one method. The nearest classes come first. */
+    private static final int MAX_CLASSES = 50;
+
+    private static final Set<String> HTTP_CLIENTS = Set.of(
+            "java/net/http/HttpClient",
+            "java/net/HttpURLConnection",
+            "javax/net/ssl/HttpsURLConnection",
+            "okhttp3/Call",
+            "org/apache/hc/client5/http/classic/HttpClient",
+            "org/apache/hc/client5/http/impl/classic/CloseableHttpClient",
+            "org/springframework/web/client/RestClient",
+            "org/springframework/web/client/RestOperations",
+            "org/springframework/web/client/RestTemplate",
+            "org/springframework/web/reactive/function/client/WebClient");
+
+    /** The methods by which an object serves as a task, in Java and in Kotlin. */
+    private static final Set<String> TASK_METHODS =
+            Set.of("run", "call", "get", "apply", "accept", "compute", "invoke", "invokeSuspend");
+
+    /** The beginnings of the names of the methods with which executors and stages take a task. */
+    private static final List<String> HAND_OVERS = List.of("then", "submit", "execute", "invoke", "schedule", "fork");
+
+    private final ClassIndex index;
+    private final QualifierLookup lookup;
+    private final Application application;
+    private final CodeUses code;
+
+    /** A method with the class that declares it. */
+    private record Callee(ClassModel owner, MethodModel method) {}
+
+    ReachedCalls(ClassModel type, ClassIndex index, QualifierLookup lookup) {
+        this.index = index;
+        this.lookup = lookup;
+        this.application = Application.of(index, type.name());
+        this.code = new CodeUses(index);
+    }
+
+    static Use use(ClassModel owner, MethodModel method) {
+        return new Use(/* isField= */ false, owner.name(), method.name(), method.descriptor());
+    }
+
+    /** Returns the name of a method by which a call may send an undeclared HTTP request; null if none is found. */
+    @Nullable
+    String findHttpRequest(Use start) {
+        for (Use each : reachedFrom(List.of(start), /* entersHttpCalls= */ false)) {
+            Callee callee = HTTP_CLIENTS.contains(each.owner()) ? null : resolve(each);
+            if (HTTP_CLIENTS.contains(each.owner())
+                    || (callee != null
+                            && Requests.ofAnnotations(callee.method, index) == Idempotency.NOT_IDEMPOTENT
+                            && !declaresItsRequests(callee))) {
+                return name(each);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the name of a method with {@code @Idempotent(false)} that a call may start on a thread of the
+     * application; null if none is found.
+     *
+     * @param isLazy whether the call returns a publisher, so that even its direct calls may do their work elsewhere
+     */
+    @Nullable
+    String findEffectOnOtherThread(Use start, boolean isLazy) {
+        Set<Use> reached = reachedFrom(List.of(start), /* entersHttpCalls= */ true);
+        if (!isLazy) {
+            List<Use> tasks = new ArrayList<>();
+            boolean leavesThread = false;
+            for (Use each : reached) {
+                if (handsOverTask(each)) {
+                    leavesThread = true;
+                    tasks.addAll(tasksOf(each));
+                }
+            }
+            if (!leavesThread) {
+                return null;
+            }
+            // The method's own tasks always count, since they may reach the executor as the arguments of another
+            // method.
+            tasks.addAll(tasksOf(start));
+            reached = reachedFrom(tasks, /* entersHttpCalls= */ true);
+        }
+        for (Use each : reached) {
+            Callee callee = resolve(each);
+            if (callee != null && qualifiers(callee).isDeclaredNotIdempotent() && isGuarded(callee)) {
+                return name(each);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the given methods and those that they call, breadth-first. Enters no callee that is declared idempotent.
+     *
+     * @param entersHttpCalls whether to enter the callees that {@linkplain #declaresItsRequests declare their requests}
+     */
+    private Set<Use> reachedFrom(List<Use> starts, boolean entersHttpCalls) {
+        Set<Use> reached = new LinkedHashSet<>(starts);
+        List<Use> pending = new ArrayList<>(reached);
+        Set<String> classes = new HashSet<>();
+        for (int i = 0; i < pending.size(); i++) {
+            Callee callee = application.has(pending.get(i).owner()) ? resolve(pending.get(i)) : null;
+            if (callee == null || (classes.size() == MAX_CLASSES && !classes.contains(callee.owner.name()))) {
+                continue;
+            }
+            if (entersHttpCalls ? isIdempotent(callee) : i >= starts.size() && declaresItsRequests(callee)) {
+                continue;
+            }
+            classes.add(callee.owner.name());
+            Use entered = use(callee.owner, callee.method);
+            List<Use> next = new ArrayList<>(code.of(entered));
+            next.addAll(tasksOf(entered));
+            for (Use each : next) {
+                if (!each.isField() && reached.add(each)) {
+                    pending.add(each);
+                }
+            }
+        }
+        return reached;
+    }
+
+    /** Returns the lambdas and method references of a method, and the task methods of the objects that it creates. */
+    private List<Use> tasksOf(Use method) {
+        List<Use> tasks = new ArrayList<>(code.handlesOf(method));
+        for (Use each : code.of(method)) {
+            Callee constructor = each.name().equals("<init>") && application.has(each.owner()) ? resolve(each) : null;
+            if (constructor != null) {
+                for (MethodModel task : constructor.owner.methods()) {
+                    if (TASK_METHODS.contains(task.name())) {
+                        tasks.add(use(constructor.owner, task));
+                    }
+                }
+            }
+        }
+        return tasks;
+    }
+
+    /** Returns whether a method of the application calls one that may run a task on another thread. */
+    private boolean handsOverTask(Use method) {
+        for (Use each : application.has(method.owner()) ? code.of(method) : Set.<Use>of()) {
+            String owner = each.owner();
+            String name = each.name();
+            boolean runsTasks = owner.startsWith("java/util/concurrent/")
+                    || owner.endsWith("Executor")
+                    || owner.endsWith("ExecutorService");
+            for (int i = 0; runsTasks && i < HAND_OVERS.size(); i++) {
+                if (name.endsWith("Async") || name.startsWith(HAND_OVERS.get(i))) {
+                    return true;
+                }
+            }
+            if (owner.startsWith("reactor/core/")
+                    || (owner.startsWith("java/lang/Thread") && (name.startsWith("start") || name.equals("unstarted")))
+                    || (owner.startsWith("java/util/") && name.startsWith("parallel"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a callee needs no declaration from its callers, because it has one or gets its own check. */
+    private boolean declaresItsRequests(Callee callee) {
+        Qualifiers qualifiers = qualifiers(callee);
+        return isIdempotent(callee)
+                || (isGuarded(callee)
+                        && (qualifiers.isDeclared()
+                                || qualifiers.dependsOnRequest()
+                                || lookup.isResilient(callee.owner, callee.method)));
+    }
+
+    private boolean isIdempotent(Callee callee) {
+        return qualifiers(callee).isDeclared() && !qualifiers(callee).isDeclaredNotIdempotent();
+    }
+
+    private boolean isGuarded(Callee callee) {
+        return lookup.mayBeGuarded(callee.owner, callee.method);
+    }
+
+    private Qualifiers qualifiers(Callee callee) {
+        return lookup.ofDeclaration(callee.owner, callee.method);
+    }
+
+    /** Finds the declaration of a called method; null for a method of the platform, or one that cannot be read. */
+    private @Nullable Callee resolve(Use call) {
+        ClassModel owner = call.owner().startsWith("[") || RawClassFile.isPlatform(call.owner())
+                ? null
+                : index.find(call.owner()).orElse(null);
+        for (ClassModel each : owner == null ? List.<ClassModel>of() : lookup.withSupertypes(owner)) {
+            MethodModel method = each.method(call.name(), call.descriptor()).orElse(null);
+            if (method != null) {
+                return new Callee(each, method);
+            }
+        }
+        return null;
+    }
+
+    private static String name(Use call) {
+        return call.owner().substring(call.owner().lastIndexOf('/') + 1) + "." + call.name();
+    }
+
+    boolean callsAnyMethod(Use method) {
+        for (Use each : code.of(method)) {
+            if (!each.isField()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean isOfApplication(String type) {
+        return !type.isEmpty() && application.has(type);
+    }
+
+    /** Returns the classes that a class creates. */
+    Set<String> createdBy(ClassModel type) {
+        Set<String> created = new LinkedHashSet<>();
+        for (MethodModel method : type.methods()) {
+            for (Use each : code.of(use(type, method))) {
+                if (each.name().equals("<init>")) {
+                    created.add(each.owner());
+                }
+            }
+        }
+        return created;
+    }
+}
