@@ -108,6 +108,7 @@
         <junit.version>6.1.3</junit.version>
         <lincheck.version>3.7</lincheck.version>
         <logback.version>1.6.6</logback.version>
+        <reactor.version>3.9.0</reactor.version>
         <nullaway.version>0.14.3</nullaway.version>
         <smallrye-config.version>3.13.4</smallrye-config.version>
         <weld.version>5.1.6.Final</weld.version>

@@ -11,16 +11,11 @@
     <name>Reknit: asynchronous results</name>
     <description>Guards methods that return the types of Mutiny, RxJava, Vert.x and Lettuce, a Flow.Publisher or a Kotlin Flow.</description>
 
-    <!-- The tests are in scenarios/async. No other artifact may depend on this one: it makes calls lazy, and repeats them. -->
+    <!-- The tests are in scenarios/async. -->
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-policies</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>dev.reknit</groupId>
-            <artifactId>reknit-reactor</artifactId>
-            <optional>true</optional>
         </dependency>
         <dependency>
             <groupId>io.smallrye.reactive</groupId>
@@ -45,10 +40,16 @@
             <artifactId>lettuce-core</artifactId>
             <version>6.8.1.RELEASE</version>
             <optional>true</optional>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>org.jetbrains.kotlinx</groupId>
-            <artifactId>kotlinx-coroutines-reactive</artifactId>
+            <artifactId>kotlinx-coroutines-core-jvm</artifactId>
             <version>1.10.2</version>
             <optional>true</optional>
         </dependency>
@@ -65,22 +66,6 @@
             <scope>provided</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <configuration>
-                    <archive>
-                        <manifestEntries>
-                            <Automatic-Module-Name>dev.reknit.async</Automatic-Module-Name>
-                        </manifestEntries>
-                    </archive>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 
     <profiles>
         <!-- Maven Central demands a javadoc jar, and all classes are internal. Only the provider is documented. -->

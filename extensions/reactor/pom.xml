@@ -11,10 +11,6 @@
     <name>Reknit: Reactor</name>
     <description>Guards methods that return a Mono or a Flux.</description>
 
-    <properties>
-        <reactor.version>3.9.0</reactor.version>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -24,6 +20,7 @@
             <groupId>io.projectreactor</groupId>
             <artifactId>reactor-core</artifactId>
             <version>${reactor.version}</version>
+            <optional>true</optional>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
@@ -46,20 +43,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <configuration>
-                    <archive>
-                        <manifestEntries>
-                            <Automatic-Module-Name>dev.reknit.reactor</Automatic-Module-Name>
-                        </manifestEntries>
-                    </archive>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

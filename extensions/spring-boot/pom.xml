@@ -39,7 +39,7 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
         </dependency>
-        <!-- Remains if an application excludes reknit-runtime and reknit-durable. -->
+        <!-- These remain if an application excludes reknit-runtime and reknit-durable. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-policies</artifactId>
@@ -51,6 +51,14 @@
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-reactor</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-async</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
             <optional>true</optional>
         </dependency>
         <dependency>

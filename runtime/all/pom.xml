@@ -10,7 +10,7 @@
 
     <artifactId>reknit-runtime</artifactId>
     <name>Reknit: runtime</name>
-    <description>All that woven code calls: brings policies, state and durable objects.</description>
+    <description>All that woven code calls: brings policies, state, durable objects and the adapters of reactive results.</description>
 
     <dependencies>
         <dependency>
@@ -24,6 +24,14 @@
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-durable</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-reactor</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-async</artifactId>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>

@@ -37,8 +37,8 @@
             <artifactId>reknit-workflow</artifactId>
         </dependency>
         <dependency>
-            <groupId>dev.reknit</groupId>
-            <artifactId>reknit-reactor</artifactId>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>

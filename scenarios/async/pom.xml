@@ -27,6 +27,11 @@
             <artifactId>reknit-reactor</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
+            <version>${reactor.version}</version>
+        </dependency>
+        <dependency>
             <groupId>io.smallrye.reactive</groupId>
             <artifactId>smallrye-mutiny-vertx-web-client</artifactId>
             <version>3.21.6</version>
@@ -122,7 +127,7 @@
                         </goals>
                         <configuration>
                             <outputDirectory>${woven.classes}</outputDirectory>
-                            <!-- Guarded types cause no warning, and the warnings about Unadapted fail no build. -->
+                            <!-- Guarded types cause no warning. -->
                             <failOnWarning>true</failOnWarning>
                         </configuration>
                     </execution>

@@ -22,8 +22,9 @@
             <artifactId>reknit-runtime</artifactId>
         </dependency>
         <dependency>
-            <groupId>dev.reknit</groupId>
-            <artifactId>reknit-reactor</artifactId>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
+            <version>${reactor.version}</version>
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>

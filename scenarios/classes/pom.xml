@@ -19,8 +19,9 @@
             <scope>provided</scope>
         </dependency>
         <dependency>
-            <groupId>dev.reknit</groupId>
-            <artifactId>reknit-reactor</artifactId>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
+            <version>${reactor.version}</version>
         </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

@@ -32,9 +32,8 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>dev.reknit</groupId>
-            <artifactId>reknit-reactor</artifactId>
-            <version>${project.version}</version>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -2,6 +2,8 @@ package com.acme;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.RateLimit;
+import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import java.util.Iterator;
@@ -124,5 +126,34 @@ public class Feeds {
         }
 
         public void none() {}
+    }
+
+    /** Has policies that need not reach the work of a task, or whose interface the application may not own. */
+    public static class Tolerated {
+        public interface Jobs {
+            FutureTask<String> task();
+        }
+
+        final List<Jobs> members = List.of();
+
+        @Redundant(from = "members")
+        Jobs jobs;
+
+        @RateLimit
+        public FutureTask<String> task() {
+            return new FutureTask<>(() -> "");
+        }
+    }
+
+    /** Has a pool whose adapter is not on the class path. */
+    public static class Pooled {
+        public interface Topics {
+            Flow.Publisher<String> publisher();
+        }
+
+        final List<Topics> members = List.of();
+
+        @Redundant(from = "members")
+        Topics topics;
     }
 }

@@ -120,8 +120,7 @@ final class Outcome {
 
     /** Selects one warning for each member. The weaver warns of every method of a pool, which may have hundreds. */
     private boolean isFirstDeferral(Problem problem) {
-        return (problem.code() == WeaveCode.METHOD_DEFERS_WORK
-                        || problem.code() == WeaveCode.METHOD_RETURNS_UNFINISHED_CALL)
+        return problem.code() == WeaveCode.METHOD_DEFERS_WORK
                 && reportedDeferrals.add(List.of(problem.className(), problem.member(), problem.attribute()));
     }
 

@@ -4,9 +4,11 @@ import dev.reknit.Hedge;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.LazyStage;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -38,16 +40,30 @@ final class ChaosPolicy implements Policy {
             @Override
             public Invoker within(Invoker attempt) {
                 // The first draw is made on the caller's thread, so that the order of calls determines their faults.
-                Invoker first = chaos.strike(faults, run.method(), attempt);
+                Invoker first = strike(attempt);
                 if (first == attempt && run.method().annotation(Hedge.class) == null) {
                     return attempt;
                 }
                 // A blocking hedge makes both of its attempts with one invoker.
                 AtomicBoolean used = new AtomicBoolean();
                 return (self, arguments) -> {
-                    Invoker own = used.getAndSet(true) ? chaos.strike(faults, run.method(), attempt) : first;
+                    Invoker own = used.getAndSet(true) ? strike(attempt) : first;
                     return own.invoke(self, arguments);
                 };
+            }
+
+            /** A delayed attempt is made after the driver has its stage, so it starts its deferred work itself. */
+            private Invoker strike(Invoker attempt) {
+                Invoker starting = (self, arguments) -> {
+                    Object result = attempt.invoke(self, arguments);
+                    if (run.method().asynchronous() && !(result instanceof CompletionStage<?>)) {
+                        result = run.staged(result);
+                        LazyStage.start(result);
+                    }
+                    return result;
+                };
+                Invoker struck = chaos.strike(faults, run.method(), starting);
+                return struck == starting ? attempt : struck;
             }
 
             @Override

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Results that do their work after the method has returned: the work is guarded, or the build warns that it is not. */
+/** Results that do their work after the method has returned: the work is guarded, or the build reports it. */
 class DeferredWorkTest {
     private final Object feeds = make();
 
@@ -129,22 +129,47 @@ class DeferredWorkTest {
                         tuple("any(Supplier)", "Timeout", "return a collection"));
     }
 
-    @Test
-    void unguardedDeferredWork_causesAWarning() throws IOException {
-        List<Problem> problems = Weaver.standard()
-                .weave(
-                        RefusalsTest.classFile(Feeds.Unguarded.class),
-                        ClassIndex.of(getClass().getClassLoader()))
+    private static List<Problem> problemsOf(Class<?> type) throws IOException {
+        return Weaver.standard()
+                .weave(RefusalsTest.classFile(type), ClassIndex.of(type.getClassLoader()))
                 .report()
                 .problems();
+    }
 
-        assertThat(problems).allMatch(each -> each.severity() == Problem.Severity.WARNING);
+    @Test
+    void taskWithOnlyARateLimitOrInAPool_getsAWarning() throws IOException {
+        assertThat(problemsOf(Feeds.Tolerated.class))
+                .extracting(each -> each.member() + " " + each.severity())
+                .containsExactlyInAnyOrder("jobs WARNING", "task() WARNING");
+    }
+
+    @Test
+    void poolLacksTheDependencyForAResult_isAnError() throws IOException {
+        assertThat(problemsOf(Feeds.Pooled.class)).singleElement().satisfies(each -> {
+            assertThat(each.severity()).isEqualTo(Problem.Severity.ERROR);
+            assertThat(each.line()).endsWith("add the dependency dev.reknit:reknit-async");
+        });
+    }
+
+    @Test
+    void resultWithoutAnAdapter_isAnErrorIfItIsATask() throws IOException {
+        List<Problem> problems = problemsOf(Feeds.Unguarded.class);
+
         assertThat(problems)
-                .extracting(Problem::member)
+                .extracting(each -> each.member() + " " + each.severity())
                 .containsExactlyInAnyOrder(
-                        "stream()", "iterator()", "publisher()", "task()", "callable()", "supplier()");
-        assertThat(problems.get(0).line())
-                .isEqualTo("com.acme.Feeds$Unguarded.stream(): @Retry: guards only the call itself: it returns"
+                        "stream() WARNING",
+                        "iterator() WARNING",
+                        "publisher() ERROR",
+                        "task() ERROR",
+                        "callable() WARNING",
+                        "supplier() WARNING");
+        assertThat(problems)
+                .extracting(Problem::line)
+                .anyMatch(each -> each.endsWith("add the dependency dev.reknit:reknit-async"));
+        assertThat(problems)
+                .extracting(Problem::line)
+                .contains("com.acme.Feeds$Unguarded.stream(): @Retry: guards only the call itself: it returns"
                         + " java.util.stream.Stream, which does its work later; return a collection");
     }
 }

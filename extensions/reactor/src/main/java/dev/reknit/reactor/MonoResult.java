@@ -1,24 +1,106 @@
 package dev.reknit.reactor;
 
-import dev.reknit.runtime.DeferredResult;
+import dev.reknit.runtime.LazyCall;
+import dev.reknit.runtime.LazyStage;
+import dev.reknit.runtime.ReactiveResult;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Operators;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
-/**
- * Guards each subscription to a {@link Mono}. An attempt calls the method and subscribes to its result. Cancelling the
- * subscription cancels the running attempt.
- *
- * @hidden Internal; not part of the API.
- */
-public final class MonoResult implements DeferredResult<Mono<Object>> {
+/** Guards each subscription to a {@link Mono}. The subscriber's context reaches each attempt. */
+final class MonoResult implements ReactiveResult<Mono<Object>> {
+    static final MonoResult INSTANCE = new MonoResult();
+
     @Override
     public Class<?> type() {
         return Mono.class;
     }
 
     @Override
+    public boolean isOnEventLoop() {
+        return Schedulers.isInNonBlockingThread();
+    }
+
+    @Override
     public Mono<Object> defer(Call<Mono<Object>> call) {
-        return Mono.deferContextual(context -> Mono.fromFuture(
-                call.make(attempt -> attempt.contextWrite(Context.of(context)).toFuture())));
+        return Mono.create(sink -> {
+            MonoCall subscription = new MonoCall(sink);
+            sink.onCancel(subscription::cancel);
+            subscription.run(call);
+        });
+    }
+
+    private static final class MonoCall extends LazyCall<Mono<Object>> {
+        private final MonoSink<Object> sink;
+
+        MonoCall(MonoSink<Object> sink) {
+            super(INSTANCE);
+            this.sink = sink;
+        }
+
+        @Override
+        public LazyStage apply(Mono<Object> result) {
+            return new MonoAttempt(result, Context.of(sink.contextView()));
+        }
+
+        @Override
+        protected void succeeded(@Nullable Object value) {
+            sink.success(value);
+        }
+
+        @Override
+        protected void failed(Throwable failure) {
+            sink.error(failure);
+        }
+    }
+
+    private static final class MonoAttempt extends LazyStage implements CoreSubscriber<Object> {
+        private final Mono<Object> source;
+        private final Context context;
+
+        MonoAttempt(Mono<Object> source, Context context) {
+            this.source = source;
+            this.context = context;
+        }
+
+        @Override
+        protected void begin() {
+            // The operator also restores thread-locals from the context, if the application has enabled that.
+            (context.isEmpty() ? source : source.contextWrite(context)).subscribe((Subscriber<Object>) this);
+        }
+
+        @Override
+        public Context currentContext() {
+            return context;
+        }
+
+        @Override
+        public void onSubscribe(Subscription subscription) {
+            onCancel(subscription::cancel);
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(Object value) {
+            if (isStopped() || !complete(value)) {
+                Operators.onDiscard(value, context);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            completeExceptionally(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            complete(null);
+        }
     }
 }

@@ -1,8 +1,7 @@
 package dev.reknit.reactor;
 
-import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.Guard;
-import java.util.concurrent.CompletionStage;
+import dev.reknit.runtime.LazyCall;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -14,26 +13,21 @@ import reactor.core.publisher.Mono;
  * }</pre>
  */
 public final class Publishers {
+    static {
+        ReactorResults.readReactor();
+    }
+
     private Publishers() {}
 
     /** Guards a {@code Mono} until it completes. */
     @SuppressWarnings("unchecked") // elements pass through unchanged
     public static <T> Mono<T> guard(Guard guard, Mono<T> source) {
-        return (Mono<T>) new MonoResult().defer(call(guard, (Mono<Object>) source));
+        return (Mono<T>) MonoResult.INSTANCE.defer(LazyCall.of(guard, (Mono<Object>) source));
     }
 
-    /**
-     * Guards a {@code Flux} until its first element. Unlike a woven method, a guard also releases its permits and locks
-     * at the first element.
-     */
+    /** Guards a {@code Flux} until its first element. It keeps its permits and locks until it ends. */
     @SuppressWarnings("unchecked") // elements pass through unchanged
     public static <T> Flux<T> guard(Guard guard, Flux<T> source) {
-        return (Flux<T>) new FluxResult().defer(call(guard, (Flux<Object>) source));
-    }
-
-    @SuppressWarnings("unchecked") // the stage is only read
-    private static <P> DeferredResult.Call<P> call(Guard guard, P source) {
-        return work ->
-                guard.stage(() -> (CompletionStage<Object>) work.apply(source)).toCompletableFuture();
+        return (Flux<T>) FluxResult.INSTANCE.defer(LazyCall.of(guard, (Flux<Object>) source));
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Guards the work of Reactor's publishers. Start reading at {@link dev.reknit.reactor.FluxResult}.
+ * Guards the work of Reactor's publishers. Start reading at {@link dev.reknit.reactor.ReactorResults}.
  */
 @NullMarked
 package dev.reknit.reactor;

@@ -3,6 +3,7 @@ package dev.reknit.reactor;
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Guard;
@@ -38,7 +39,7 @@ class PublishersTest {
     void flux_unboundedDemand_staysUnbounded() {
         Publishers.guard(retried, Flux.range(1, 3).doOnRequest(signals::add)).blockLast();
 
-        assertThat(signals).containsExactly(1L, Long.MAX_VALUE);
+        assertThat(signals).containsExactly(Long.MAX_VALUE);
     }
 
     @Test
@@ -65,6 +66,26 @@ class PublishersTest {
 
         slow.requestUnbounded();
         assertThat(signals).hasSize(9);
+    }
+
+    @Test
+    void flux_holdsItsPermitUntilItEnds() {
+        Guard single = Guard.of(
+                "single", policy(Bulkhead.class).with(Bulkhead::value, 1).with(Bulkhead::waitingTaskQueue, 0));
+        var open =
+                Publishers.guard(single, Flux.just(1).concatWith(Flux.never())).subscribe();
+
+        assertThat(Publishers.guard(single, Mono.just(2)).toFuture()).isCompletedExceptionally();
+        open.dispose();
+        assertThat(Publishers.guard(single, Mono.just(2)).block()).isEqualTo(2);
+    }
+
+    @Test
+    void guardWithoutPolicies_passesTheSignalsOn() {
+        Guard none = Guard.of("none");
+
+        assertThat(Publishers.guard(none, Mono.just(1)).block()).isOne();
+        assertThat(Publishers.guard(none, Flux.range(1, 3)).toIterable()).containsExactly(1, 2, 3);
     }
 
     @Test

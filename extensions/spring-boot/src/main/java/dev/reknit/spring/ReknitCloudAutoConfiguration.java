@@ -15,6 +15,7 @@ import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFac
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
+import reactor.core.publisher.Mono;
 
 /**
  * Provides Spring Cloud's circuit breaker factories, unless the application has its own. The factories are deliberately
@@ -53,9 +54,9 @@ public class ReknitCloudAutoConfiguration {
         return factory;
     }
 
-    /** The reactive factory, which needs {@code reknit-reactor}. */
+    /** The reactive factory, which needs Reactor. */
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(Publishers.class)
+    @ConditionalOnClass({Mono.class, Publishers.class})
     static class Reactive {
         @Bean
         @Fallback

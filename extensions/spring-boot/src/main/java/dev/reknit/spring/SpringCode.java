@@ -9,12 +9,6 @@ import dev.reknit.runtime.event.Severity;
 
 /** The codes of the events that the Spring Boot integration publishes. */
 public enum SpringCode implements Condition {
-    SPRING_REACTOR_MISSING(
-            "weave",
-            WARN,
-            "reactive result of a client is not guarded",
-            "class method resultType",
-            "add the dependency dev.reknit:reknit-reactor"),
     SPRING_CALLER_TRANSACTION_FAILED(
             "retry",
             WARN,

@@ -101,20 +101,9 @@ final class AttemptRunner {
         }
     }
 
-    /** Makes the next attempt of a method that returns a stage. */
+    /** Makes the next attempt of a method that returns a stage, or a concurrent copy of the running attempt. */
     @Nullable
     Object start() throws Throwable {
-        try (Environment.Binding ignored = run.layers().deadline().bind()) {
-            return run.layers().started(startAttempt());
-        }
-    }
-
-    /**
-     * Makes a concurrent copy of the running attempt. Unlike {@link #start}, it does not pass the stage through {@link
-     * Layer#started}.
-     */
-    @Nullable
-    Object startCopy() throws Throwable {
         try (Environment.Binding ignored = run.layers().deadline().bind()) {
             return startAttempt();
         }
@@ -167,6 +156,12 @@ final class AttemptRunner {
     /** See {@link Run#attempt}. */
     void redirect(@Nullable Invoker target) {
         alternate = target;
+    }
+
+    /** Returns the subscription that a guard makes the attempts for; null for any other call. */
+    @Nullable
+    LazyCall<?> guardedSubscription() {
+        return body instanceof LazyCall.Source source ? source.subscription() : null;
     }
 
     /** Returns the call of a pool that the attempts belong to; null for a method. */

@@ -5,9 +5,9 @@ import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +18,13 @@ final class AttemptStages {
     private final Run run;
     private final Way way;
 
-    /** Starts a deferred result, such as a publisher, and returns its stage; null if results are not deferred. */
-    private @Nullable UnaryOperator<@Nullable Object> starter;
+    /** The adapter of the results; null if they are not deferred. */
+    private @Nullable DeferredResult<?> kind;
 
-    /** Finds the work that continues after an attempt's value; null if no work ever continues. */
+    /** Returns the stage of a deferred result, such as a publisher; null if results are not deferred. */
+    private @Nullable Function<Object, ? extends CompletionStage<?>> starter;
+
+    /** Finds the work that continues after an attempt's value; null if none does, or {@link #starter} finds it. */
     private @Nullable Function<Object, @Nullable CompletableFuture<?>> restFinder;
 
     /** See {@link DeferredResult#callersExecutor}. */
@@ -41,15 +44,20 @@ final class AttemptStages {
         this.way = way;
     }
 
-    /** Sets how a deferred result is started, and how its remaining work is found. */
-    void deferBy(UnaryOperator<@Nullable Object> start, Function<Object, @Nullable CompletableFuture<?>> rest) {
-        starter = start;
+    /** Sets how a deferred result is started, and how its remaining work is found. Call it before the driver exists. */
+    void deferBy(
+            DeferredResult<?> adapter,
+            Function<Object, ? extends CompletionStage<?>> work,
+            @Nullable Function<Object, @Nullable CompletableFuture<?>> rest) {
+        kind = adapter;
+        starter = work;
         restFinder = rest;
+        callersExecutor = adapter.callersExecutor();
     }
 
-    /** Sets the executor that continues the call; null for none. Call it before the context is captured. */
-    void continueOn(@Nullable Executor executor) {
-        callersExecutor = executor;
+    @Nullable
+    ReactiveResult<?> adapter() {
+        return kind instanceof ReactiveResult<?> own ? own : null;
     }
 
     @Nullable
@@ -60,18 +68,39 @@ final class AttemptStages {
     /** Records the stage that is returned to the caller. */
     void callerHolds(GuardedStage stage) {
         callersStage = stage;
+        if (starter instanceof LazyCall<?> subscription) {
+            subscription.follow(stage);
+        }
     }
 
-    /** Starts the work of a result and returns its stage. Returns a plain result unchanged. */
+    /**
+     * Starts the work of a result, unless its stage is a {@link LazyStage}, and returns that stage. Returns a plain
+     * result unchanged.
+     *
+     * @param ofAttempt false for a result that a layer has supplied
+     */
     @Nullable
-    Object start(@Nullable Object result) {
+    Object start(@Nullable Object result, boolean ofAttempt) {
         attemptToken = DependentStage.origin(result);
         Object stage;
         // A pool (a redundant field) has already left its attempt. The work that starts here still belongs to that
         // attempt, so it runs with the attempt's mark, which counts nested non-idempotent calls.
         try (AttemptMark.Binding ignored = run.repeats().continueMemberAttempt()) {
             Object followed = copyIfNeeded(result);
-            stage = FutureStage.of(starter == null ? followed : starter.apply(followed), run.environment());
+            if (kind != null
+                    && starter != null
+                    && followed != null
+                    && kind.type().isInstance(followed)) {
+                followed = starter.apply(followed);
+            }
+            stage = FutureStage.of(followed, run.environment());
+        }
+        if (stage instanceof LazyStage lazy && stage != result) {
+            lazy.cancelOn(callersExecutor);
+            if (ofAttempt) {
+                LayerChain layers = run.layers();
+                lazy.belongTo(layers.deadline(), run.repeats().latestAttempt(), layers.admittedAttempts());
+            }
         }
         // The caller's get() must report a failure in the same way as the attempt's own future.
         if (callersStage != null && stage instanceof FutureStage future) {
@@ -126,7 +155,13 @@ final class AttemptStages {
     /** Returns the work that continues after a value, such as the rest of a stream; null if there is none. */
     @Nullable
     CompletableFuture<?> rest(@Nullable Object value) {
-        return restFinder == null || value == null ? null : restFinder.apply(value);
+        if (value == null) {
+            return null;
+        }
+        if (starter instanceof LazyCall<?> subscription) {
+            return subscription.rest(value);
+        }
+        return restFinder == null ? null : restFinder.apply(value);
     }
 
     /** Returns the token that identifies this call in the caller's stage and its dependents; null without a stage. */

@@ -25,8 +25,11 @@ final class CallDriver {
 
     /** Continues after the first attempt threw or was not made; see {@link #returned}. */
     static Run failed(Run run, Throwable failure) throws Throwable {
+        if (run.isOver()) {
+            return run;
+        }
         run.memory().recall(failure);
-        return run.isOver() ? run : drive(run, run.layers().firstFailed(failure));
+        return drive(run, run.layers().firstFailed(failure));
     }
 
     /** Continues after a later attempt, whose outcome the run already has; see {@link #returned}. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A deadline belongs to a thread. It propagates to the threads on which Reknit runs attempts. To pass it to your own
- * threads, use {@link #current} and {@link #bind}. Immutable.
+ * threads, use {@link #current} and {@link #bind}. Thread-safe.
  */
 public final class Deadline {
     /** No deadline. */
@@ -32,9 +32,25 @@ public final class Deadline {
 
     private final long atNanos;
 
+    /** The attempt that this deadline limits only until it has its outcome; null for a deadline that always applies. */
+    private final @Nullable LazyStage awaited;
+
+    /** The deadline that applies beside that of {@link #awaited}, and after it. */
+    private final @Nullable Deadline enclosing;
+
     private Deadline(@Nullable Environment environment, long atNanos) {
+        this(environment, atNanos, /* awaited= */ null, /* enclosing= */ null);
+    }
+
+    private Deadline(
+            @Nullable Environment environment,
+            long atNanos,
+            @Nullable LazyStage awaited,
+            @Nullable Deadline enclosing) {
         this.environment = environment;
         this.atNanos = atNanos;
+        this.awaited = awaited;
+        this.enclosing = enclosing;
     }
 
     /**
@@ -63,6 +79,10 @@ public final class Deadline {
         Environment environment = Environment.current();
         if (remainingNanos(environment) == Watch.NEVER) {
             return NONE;
+        }
+        Deadline bound = BINDINGS.get() == 0 ? null : BOUND.get();
+        if (bound != null && bound.awaited != null && bound.leftNanos() <= environment.nearestNanos()) {
+            return bound; // A copy would outlast the attempt.
         }
         // Read the clock before the remaining time, so that a pause in between cannot make the deadline later.
         long now = environment.clock().nanoTime();
@@ -99,9 +119,10 @@ public final class Deadline {
      * @hidden Internal; not part of the API.
      */
     public long leftNanos() {
-        return environment == null
+        long left = environment == null || (awaited != null && awaited.isDone() && !awaited.isCancelled())
                 ? Watch.NEVER
                 : Math.max(0, atNanos - environment.clock().nanoTime());
+        return enclosing == null ? left : Math.min(left, enclosing.leftNanos());
     }
 
     /**
@@ -113,6 +134,20 @@ public final class Deadline {
         if (environment == null || (before != null && before.leftNanos() <= leftNanos())) {
             return () -> {};
         }
+        return replace(before);
+    }
+
+    /**
+     * Binds this deadline for the start of an attempt. A source may go on emitting on the same stack, and neither its
+     * later elements nor its subscriber are subject to the limit.
+     */
+    Environment.Binding bindWhileAwaiting(LazyStage attempt) {
+        return environment == null
+                ? () -> {}
+                : new Deadline(environment, atNanos, attempt, current()).replace(BOUND.get());
+    }
+
+    private Environment.Binding replace(@Nullable Deadline before) {
         BOUND.set(this);
         BINDINGS.incrementAndGet();
         return () -> {

@@ -1,7 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.event.Event;
-import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,13 +18,10 @@ record DeferredCall(
         if (kind == null) {
             throw new IllegalArgumentException(way.method().site() + " returns when its work is done");
         }
-        Run run = new Run(way.unguarded(), self, arguments, /* tickets= */ null, body, /* timedFor= */ 0);
-        run.succeed(new DeferredCall(way, kind, self, arguments, body).answer());
-        run.end();
-        return run;
+        return new Run(way, arguments, new DeferredCall(way, kind, self, arguments, body).answer());
     }
 
-    /** Creates the deferred result. If the adapter fails, publishes that and runs the body without its policies. */
+    /** Creates the deferred result. An exception of the adapter reaches the caller. */
     private @Nullable Object answer() {
         if (kind instanceof SuspendFunction function) {
             if (body != null) {
@@ -36,26 +31,12 @@ record DeferredCall(
             }
             return function.calledWith(arguments).defer(this);
         }
-        try {
-            return defer(kind);
-        } catch (Exception | LinkageError broken) {
-            IncompleteRuntimeException.throwIfCauseOf(broken);
-            way.environment().publish(new Event.PlanFailed(way.method().site(), broken));
-            return unguarded();
-        }
+        return defer(kind);
     }
 
     @SuppressWarnings("unchecked") // The adapter was selected by the declared result type.
     private <T> T defer(DeferredResult<T> of) {
         return of.defer((DeferredResult.Call<T>) this);
-    }
-
-    private @Nullable Object unguarded() {
-        try {
-            return body == null ? way.method().body().invoke(self, arguments) : body.make();
-        } catch (Throwable failure) {
-            throw Gate.undeclared(failure);
-        }
     }
 
     @Override
@@ -68,8 +49,7 @@ record DeferredCall(
             Function<Object, ? extends CompletionStage<?>> work,
             Function<Object, @Nullable CompletableFuture<?>> rest) {
         Run run = new Run(way, self, arguments, /* tickets= */ null, body, /* timedFor= */ 1);
-        run.stages().deferBy(result -> kind.type().isInstance(result) ? work.apply(result) : result, rest);
-        run.stages().continueOn(kind.callersExecutor());
+        run.stages().deferBy(kind, work, rest);
         return new StageDriver(run).failed(Detour.TAKEN);
     }
 }

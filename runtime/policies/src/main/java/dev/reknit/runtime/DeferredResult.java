@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a result type that does its work after the method has returned, such as a reactive publisher. Without an
- * adapter, only the method call is guarded. Register it in {@code META-INF/services/dev.reknit.runtime.DeferredResult},
+ * adapter, policies cannot reach that work. Register it in {@code META-INF/services/dev.reknit.runtime.DeferredResult},
  * where both the weaver and the runtime find it.
  *
  * <pre>{@code

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -38,11 +39,29 @@ final class DeferredResults {
         return isFuture && FutureInterface.canImplement(type) ? new FutureInterface(type) : null;
     }
 
+    /**
+     * Returns the adapter like {@link #of}, but throws if a method with call policies lacks the artifact for its result.
+     *
+     * @param owner the type whose annotations apply; null for a method of a pool
+     */
+    static @Nullable DeferredResult<?> required(Method method, @Nullable Class<?> owner) {
+        DeferredResult<?> adapter = of(method);
+        String result = method.getReturnType().getName();
+        String artifact =
+                adapter != null || !mayHaveAdapter(method.getReturnType()) ? null : Parts.adapterArtifact(result);
+        if (artifact != null && (owner == null || Declared.of(method, owner).hasPolicies())) {
+            throw new IncompleteRuntimeException(
+                    method.getDeclaringClass().getName() + "." + GuardedMethod.describe(method) + " returns " + result
+                            + ", which cannot be guarded without its adapter. Add the dependency " + artifact,
+                    null);
+        }
+        return adapter;
+    }
+
     /** Spares ordinary results the search for services. */
     private static boolean mayHaveAdapter(Class<?> type) {
         return !isPlain(type.getName())
-                && (type.getTypeParameters().length > 0
-                        || !Parts.adapterArtifacts(type.getName()).isEmpty());
+                && (type.getTypeParameters().length > 0 || Parts.adapterArtifact(type.getName()) != null);
     }
 
     private static @Nullable DeferredResult<?> registered(Class<?> type, @Nullable ClassLoader loader) {

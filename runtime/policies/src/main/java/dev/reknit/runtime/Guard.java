@@ -254,9 +254,13 @@ public final class Guard {
     @SuppressWarnings({"unchecked", "NullAway"}) // The result is null only if the body returned null.
     public <T extends @Nullable Object> CompletionStage<T> stage(
             @Nullable Object key, Body<? extends CompletionStage<T>, ?> body) {
+        return (CompletionStage<T>) callStage(key, body);
+    }
+
+    @Nullable
+    Object callStage(@Nullable Object key, Attempt body) {
         try {
-            return (CompletionStage<T>)
-                    SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
+            return SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
         } catch (Throwable unguarded) {
             // Like a woven method without a plan, the guard passes the exception on.
             throw Gate.undeclared(unguarded);

@@ -1,8 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.event.Event;
-import dev.reknit.runtime.event.RuntimeCode;
-import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.invoke.MethodHandle;
@@ -86,7 +83,6 @@ final class GuardedClient implements InvocationHandler {
                     lookup(type),
                     method.getName(),
                     MethodType.methodType(method.getReturnType(), method.getParameterTypes()));
-            reportPublisher(type, method);
         }
         if (!method.trySetAccessible()) {
             throw new IllegalAccessException(method.toString());
@@ -115,23 +111,6 @@ final class GuardedClient implements InvocationHandler {
         OpenPackages.share(type);
         GuardedClient.class.getModule().addReads(type.getModule());
         return MethodHandles.privateLookupIn(type, MethodHandles.lookup());
-    }
-
-    /**
-     * Reports a method that returns a publisher. The weaver reports this for methods with code, but does not see
-     * abstract interface methods.
-     */
-    private static void reportPublisher(Class<?> type, Method method) {
-        String result = method.getReturnType().getName();
-        if (result.startsWith("reactor.core.") && DeferredResults.of(method) == null) {
-            Environment.current()
-                    .publish(new Event.PolicyWithoutEffect(
-                            new Site(type, GuardedMethod.describe(method)),
-                            String.join(", ", PolicyFactories.namesOn(method)),
-                            RuntimeCode.DEFERRED_RESULT_UNGUARDED
-                                    .with(result, "add reknit-reactor")
-                                    .text()));
-        }
     }
 
     @Override

@@ -127,7 +127,7 @@ public final class GuardedMethod implements Guarded {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
         return new GuardedMethod(
-                lookup, found, DeferredResults.of(found), /* blocking= */ false, /* inWrapper= */ false);
+                lookup, found, DeferredResults.required(found, owner), /* blocking= */ false, /* inWrapper= */ false);
     }
 
     private static @Nullable Method findExact(Method[] methods, String name, String descriptor) {

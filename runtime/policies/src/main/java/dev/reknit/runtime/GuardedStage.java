@@ -8,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * attempt, because the method's code may be waiting for that. Once it is done, no further attempt starts. Attempts run
  * with the environment, context and deadline of the call.
  *
- * <p>The call is in one <i>step</i> at a time: an attempt ({@link #follow}), the wait for an admission
- * ({@link #await}), or a delay ({@link #after}). The driver ends the call with {@link #succeed} or {@link #fail}. The
+ * <p>The call is in one <i>step</i> at a time: an attempt or the wait for an admission
+ * ({@link #beginStep}), or a delay ({@link #after}). The driver ends the call with {@link #succeed} or {@link #fail}. The
  * inherited {@code cancel} and {@code complete} methods are for the caller, and also end the current step.
  *
  * @hidden Internal; not part of the API.
@@ -35,21 +34,6 @@ public final class GuardedStage extends DependentStage<Object> {
     /** The latest attempt that was passed to {@link #recordFuture}; null if there is none. */
     private volatile @Nullable FutureStage lastFuture;
 
-    /** Creates the stage of a call. */
-    public GuardedStage(CapturedContext carried) {
-        this(carried, () -> {});
-    }
-
-    /**
-     * Creates the stage of a call in the context of the current thread.
-     *
-     * @deprecated Use {@link #GuardedStage(CapturedContext)}.
-     */
-    @Deprecated
-    public GuardedStage(Environment environment) {
-        this(CapturedContext.of(environment, GuardedStage.class));
-    }
-
     /**
      * Creates the stage of a call.
      *
@@ -60,40 +44,6 @@ public final class GuardedStage extends DependentStage<Object> {
         super(/* origin= */ new Object());
         this.context = carried;
         this.onAbandoned = onAbandoned;
-    }
-
-    /**
-     * Waits for the stage of an attempt, without blocking.
-     *
-     * @param outcome receives its value or its unwrapped failure once, before this method returns true or {@code next}
-     *     runs
-     * @param next continues the call, on the thread that completes the stage
-     * @return whether the stage was already complete. {@code next} is then not run; the caller continues in its own
-     *     loop, so that attempts do not pile up on the stack
-     */
-    public boolean follow(
-            CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        beginStep(stage, /* admission= */ null);
-        return observe(stage, outcome, next);
-    }
-
-    /** Like {@link #follow}, for the stage of an admission. */
-    boolean await(CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        beginStep(/* attempt= */ null, stage);
-        return observe(stage, outcome, next);
-    }
-
-    /** Observes a stage. Returns true if it has completed already; otherwise its completion resumes the call. */
-    private boolean observe(
-            CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        Handover handover = new Handover();
-        stage.whenComplete((value, failure) -> {
-            outcome.accept(value, failure == null ? null : Stages.unwrapped(failure));
-            if (handover.arrivesSecond()) {
-                resume(next);
-            }
-        });
-        return handover.arrivesSecond();
     }
 
     /** Continues the call after a delay, on a thread of the scheduler. */
@@ -201,7 +151,7 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /** Records the current step, and cancels it if the caller has cancelled this stage meanwhile. */
-    private void beginStep(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admission) {
+    void beginStep(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admission) {
         synchronized (this) {
             currentDelay = null;
             currentAttempt = attempt;
@@ -234,7 +184,7 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /** Continues the call on the caller's executor, or else on this thread. */
-    private void resume(Runnable next) {
+    void resume(Runnable next) {
         Executor executor = context.executor();
         if (executor == null) {
             resumeHere(next);
@@ -244,7 +194,7 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /** Runs the next step in the call's context, or {@code onAbandoned} if this stage is done. */
-    private void resumeHere(Runnable next) {
+    void resumeHere(Runnable next) {
         Runnable step = isDone() ? onAbandoned : next;
         try {
             context.run(() -> {
@@ -254,18 +204,6 @@ public final class GuardedStage extends DependentStage<Object> {
         } catch (Throwable broken) {
             // Fail the stage. Otherwise the failure would be lost, and the caller would wait forever.
             fail(broken);
-        }
-    }
-
-    /**
-     * Decides a race between the thread that registers a callback and the thread that runs it. The thread that arrives
-     * second continues the call.
-     */
-    private static final class Handover extends AtomicBoolean {
-        private static final long serialVersionUID = 1;
-
-        boolean arrivesSecond() {
-            return getAndSet(true);
         }
     }
 }

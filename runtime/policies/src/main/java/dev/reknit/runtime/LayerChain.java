@@ -80,6 +80,9 @@ final class LayerChain {
     /** Whether the outcome is a policy's rejection, so that the attempt has changed nothing. */
     private boolean outcomeIsRejection;
 
+    /** Set by {@link #moveBeforeFailure}. */
+    private boolean movesBeforeFailure;
+
     /** The driver's next action. */
     enum Step {
         /** Make an attempt, then call {@link #ended}. */
@@ -90,6 +93,8 @@ final class LayerChain {
         WAIT,
         /** Wait for the stage that is the run's current value, then call {@link #answered}. */
         AWAIT,
+        /** Move to the caller's executor, then call {@link #settle()}. */
+        MOVE,
         /** Hand the outcome to the caller. */
         DONE
     }
@@ -196,8 +201,15 @@ final class LayerChain {
         return settle();
     }
 
+    /** Makes the next pass outward stop with {@link Step#MOVE} before a layer receives anything but an answer. */
+    void moveBeforeFailure() {
+        movesBeforeFailure = true;
+    }
+
     /** Passes the outcome outward, starting at the current layer. */
     Step settle() {
+        boolean answersOnly = movesBeforeFailure;
+        movesBeforeFailure = false;
         Throwable failure = run.failure();
         // A policy has caused the failure without rejecting this attempt, for example by rejecting a nested call. A
         // breaker must learn of that, because its rejection then does not prove that this call was not executed.
@@ -206,6 +218,9 @@ final class LayerChain {
         }
         while (current >= 0) {
             Throwable received = run.failure();
+            if (answersOnly && (received != null || !run.verdict().isAnswer())) {
+                return Step.MOVE;
+            }
             innermostEntered = current - 1;
             if (received instanceof UnguardedFailure || mustPassOn(received)) {
                 // This layer must not act on the failure, so it only releases what it holds.

@@ -1,13 +1,9 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.event.Event;
-import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -72,9 +68,9 @@ public final class MethodGuard {
      */
     public static MethodGuard of(MethodHandles.Lookup lookup, String name, MethodType type) {
         Class<?> result = type.returnType();
-        List<String> artifacts = Parts.adapterArtifacts(result.getName());
-        if (!artifacts.isEmpty()) {
-            reportIfUnguarded(GuardedMethod.find(lookup, name, type.toMethodDescriptorString()), artifacts);
+        if (Parts.adapterArtifact(result.getName()) != null) {
+            // Throws now, and not at the first call, if the adapter is missing.
+            var unused = GuardedMethod.find(lookup, name, type.toMethodDescriptorString());
         }
         boolean returnsStage =
                 result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
@@ -83,19 +79,6 @@ public final class MethodGuard {
                 CallSites.sharedGate(lookup, name, type.toMethodDescriptorString()),
                 returnsStage,
                 result == Object.class);
-    }
-
-    /** Reports a result whose adapter is missing. The weaver does so for the methods that it weaves. */
-    private static void reportIfUnguarded(GuardedMethod method, List<String> artifacts) {
-        Set<String> policies = PolicyFactories.namesOn(method.method());
-        if (method.deferred() == null && !policies.isEmpty()) {
-            String result = method.method().getReturnType().getName();
-            String reason = RuntimeCode.DEFERRED_RESULT_UNGUARDED
-                    .with(result, "add " + String.join(" and ", artifacts))
-                    .text();
-            Environment.current()
-                    .publish(new Event.PolicyWithoutEffect(method.site(), String.join(", ", policies), reason));
-        }
     }
 
     /**

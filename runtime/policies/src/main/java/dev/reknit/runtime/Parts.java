@@ -3,7 +3,6 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.internal.TransientErrors;
 import java.util.ArrayList;
@@ -65,28 +64,22 @@ public final class Parts {
         return parts;
     }
 
-    /**
-     * Returns the artifacts with which {@code reknit-async} guards a result type, given by its binary name; empty if it
-     * has no adapter for the type.
-     */
-    @Internal
-    public static List<String> adapterArtifacts(String resultType) {
-        String async = "dev.reknit:reknit-async";
-        String reactor = "dev.reknit:reknit-reactor";
+    /** Returns the artifact that guards a result type, given by its binary name; null if Reknit has no adapter for it. */
+    public static @Nullable String adapterArtifact(String resultType) {
         return switch (resultType) {
+            case "reactor.core.publisher.Mono", "reactor.core.publisher.Flux" -> "dev.reknit:reknit-reactor";
             case "io.smallrye.mutiny.Uni",
+                    "io.smallrye.mutiny.Multi",
                     "io.reactivex.rxjava3.core.Single",
                     "io.reactivex.rxjava3.core.Maybe",
                     "io.reactivex.rxjava3.core.Completable",
-                    "io.vertx.core.Future",
-                    "io.lettuce.core.RedisFuture" -> List.of(async);
-            case "io.smallrye.mutiny.Multi",
                     "io.reactivex.rxjava3.core.Observable",
                     "io.reactivex.rxjava3.core.Flowable",
-                    "java.util.concurrent.Flow$Publisher" -> List.of(async, reactor);
-            case "kotlinx.coroutines.flow.Flow" ->
-                List.of(async, reactor, "org.jetbrains.kotlinx:kotlinx-coroutines-reactive");
-            default -> List.of();
+                    "io.vertx.core.Future",
+                    "io.lettuce.core.RedisFuture",
+                    "java.util.concurrent.Flow$Publisher",
+                    "kotlinx.coroutines.flow.Flow" -> "dev.reknit:reknit-async";
+            default -> null;
         };
     }
 

@@ -80,7 +80,7 @@ public final class PooledMethod implements Guarded {
     PooledMethod(GuardedField field, Method method, Environment environment) {
         this.field = field;
         this.method = method;
-        this.deferred = DeferredResults.of(method);
+        this.deferred = DeferredResults.required(method, /* owner= */ null);
         Classification classification = Classification.of(
                 this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
         this.way = Way.ofPool(this, environment, new Plan(List.of(new PoolPolicy()), classification));
@@ -199,13 +199,13 @@ public final class PooledMethod implements Guarded {
             }
 
             @Override
-            @SuppressWarnings("unchecked") // DeferredCall checks the type.
+            @SuppressWarnings("unchecked") // AttemptStages checks the type.
             public CompletableFuture<@Nullable Object> make(
                     Function<? super T, ? extends CompletionStage<?>> work,
                     Function<Object, @Nullable CompletableFuture<?>> rest) {
                 Call call = calls.get();
                 return new DeferredCall(way, adapter, call.self(), call.arguments(), call)
-                        .make(result -> work.apply((T) result), rest);
+                        .make((Function<Object, ? extends CompletionStage<?>>) work, rest);
             }
         });
     }

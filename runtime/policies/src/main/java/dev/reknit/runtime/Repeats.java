@@ -182,6 +182,12 @@ final class Repeats {
         return run.method().isPooled() ? marks.continueAttempt() : AttemptMark.Binding.NONE;
     }
 
+    /** Returns the mark of the latest attempt; null if it has none. */
+    @Nullable
+    AttemptMark latestAttempt() {
+        return marks.latestAttempt();
+    }
+
     // ---- deciding on another attempt
 
     /**

@@ -152,6 +152,22 @@ public final class Run {
         }
     }
 
+    /** Creates a run that is over, and only carries a deferred result to woven code. */
+    @SuppressWarnings("NullAway") // Such a run has no layers and makes no attempt.
+    Run(Way way, @Nullable Object[] arguments, @Nullable Object deferred) {
+        this.way = way;
+        this.self = null;
+        this.arguments = arguments;
+        this.attempts = null;
+        this.timedFor = 0;
+        this.trace = null;
+        this.repeats = null;
+        this.layers = null;
+        this.memory = null;
+        this.value = deferred;
+        this.over = true;
+    }
+
     // ---- the outcome, which each layer may replace
 
     /** Returns the exception of the last attempt, or the one that a layer has set; null if the outcome is a result. */
@@ -323,11 +339,11 @@ public final class Run {
     /**
      * Makes a concurrent copy of the running attempt.
      *
-     * @return its result, which is a stage for an asynchronous method
+     * @return its result; for an asynchronous method, a stage as from {@link #staged}
      * @hidden Internal; not part of the API.
      */
     public @Nullable Object again() throws Throwable {
-        return attempts.startCopy();
+        return attempts.start();
     }
 
     /**
@@ -469,12 +485,13 @@ public final class Run {
     }
 
     /**
-     * Starts the work of a result and returns its stage. Returns a plain result unchanged.
+     * Returns the stage of an attempt's result, or a plain result unchanged. The caller must follow that stage, and
+     * then {@linkplain LazyStage#start start} it.
      *
      * @hidden Internal; not part of the API.
      */
     public @Nullable Object staged(@Nullable Object result) {
-        return stages().start(result);
+        return stages().start(result, /* ofAttempt= */ true);
     }
 
     /**

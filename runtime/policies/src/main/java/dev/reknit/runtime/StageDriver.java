@@ -4,21 +4,31 @@ import dev.reknit.runtime.LayerChain.Step;
 import dev.reknit.runtime.internal.Interrupts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Drives an asynchronous {@link Run}. No thread blocks: each step runs on the thread that completed the previous one.
  * Only one thread drives at a time; it hands over by the completion of a stage or the start of a scheduled task.
+ *
+ * <p>While a {@link LazyStage} is starting, its value passes the layers at once, and may end the call. Every other step
+ * waits until the start has returned, so attempts neither overlap nor pile up on the stack.
  */
 final class StageDriver {
     private final Run run;
     private final LayerChain layers;
     private final GuardedStage result;
 
+    @SuppressWarnings("unchecked") // AttemptStages checks the type of each result.
     StageDriver(Run run) {
         this.run = run;
         this.layers = run.layers();
+        LazyCall<?> subscription = run.attempts().guardedSubscription();
+        if (subscription != null) {
+            run.stages().deferBy(subscription.adapter, (LazyCall<Object>) subscription, /* rest= */ null);
+        }
         this.result = new GuardedStage(run.carried(), this::cancelled);
         run.stages().callerHolds(result);
     }
@@ -32,7 +42,7 @@ final class StageDriver {
         }
         Object started = run.staged(stage);
         if (started instanceof CompletionStage<?>) {
-            drive(await(layers.started(started), /* attempt= */ true));
+            drive(await(layers.started(started), started, /* attempt= */ true));
         } else {
             drive(layers.firstReturned(started));
         }
@@ -64,6 +74,7 @@ final class StageDriver {
                 case ADMISSION -> admission();
                 case ATTEMPT -> attempt();
                 case AWAIT -> answer();
+                case MOVE -> layers.settle();
             };
         }
     }
@@ -102,64 +113,64 @@ final class StageDriver {
     }
 
     private @Nullable Step admission() {
-        AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
-        boolean wasComplete = result.await(
-                layers.pendingAdmission(),
-                (ignored, failure) -> rejection.set(failure),
-                () -> drive(admitted(rejection.get())));
-        return wasComplete ? admitted(rejection.get()) : null;
-    }
+        CompletionStage<?> admission = layers.pendingAdmission();
+        result.beginStep(/* attempt= */ null, admission);
+        Wait wait = new Wait() {
+            private @Nullable Throwable rejection;
 
-    private Step admitted(@Nullable Throwable rejection) {
-        return rejection == null ? layers.admitted() : layers.rejected(rejection);
+            @Override
+            public void accept(@Nullable Object ignored, @Nullable Throwable failure) {
+                rejection = failure == null ? null : Stages.unwrapped(failure);
+                arrive();
+            }
+
+            @Override
+            Step next() {
+                return rejection == null ? layers.admitted() : layers.rejected(rejection);
+            }
+        };
+        return wait.follow(admission, /* work= */ null);
     }
 
     private @Nullable Step attempt() {
+        Object work;
         Object stage;
         run.attempts().begin();
         try {
-            stage = run.attempts().start();
+            work = run.attempts().start();
+            stage = layers.started(work);
         } catch (Throwable failure) {
             run.fail(failure);
-            run.attempts().ended();
-            return layers.ended();
+            return settle(/* attempt= */ true);
         }
-        return await(stage, /* attempt= */ true);
+        return await(stage, work, /* attempt= */ true);
     }
 
     /** Waits for the stage that a layer, such as a fallback, has supplied as the outcome. */
     private @Nullable Step answer() {
         Object stage;
         try {
-            stage = run.staged(run.value());
+            stage = run.stages().start(run.value(), /* ofAttempt= */ false);
         } catch (Throwable failure) {
             run.fail(failure);
             return layers.answered();
         }
-        return await(stage, /* attempt= */ false);
+        return await(stage, stage, /* attempt= */ false);
     }
 
     /**
      * Takes the outcome of a stage, now if it is complete and otherwise by a callback.
      *
+     * @param work the stage before the layers have wrapped it
      * @param attempt true for the stage of an attempt; false for one that a layer has supplied
      */
-    private @Nullable Step await(@Nullable Object candidate, boolean attempt) {
+    private @Nullable Step await(@Nullable Object candidate, @Nullable Object work, boolean attempt) {
         if (!(candidate instanceof CompletionStage<?> stage)) {
             run.succeed(candidate);
             return settle(attempt);
         }
-        boolean wasComplete = result.follow(
-                stage,
-                (value, failure) -> {
-                    if (failure == null) {
-                        run.succeed(value);
-                    } else {
-                        run.fail(failure);
-                    }
-                },
-                () -> drive(settle(attempt)));
-        return wasComplete ? settle(attempt) : null;
+        result.beginStep(stage, /* admission= */ null);
+        return new OutcomeWait(attempt, work instanceof LazyStage).follow(stage, work);
     }
 
     private Step settle(boolean attempt) {
@@ -168,5 +179,88 @@ final class StageDriver {
         }
         run.attempts().ended();
         return layers.ended();
+    }
+
+    /**
+     * The wait for one stage. Of the thread that begins the wait and the thread that completes the stage, the one that
+     * arrives second continues the call; the first of them sets the flag.
+     */
+    @SuppressWarnings("serial") // It is never serialized.
+    private abstract class Wait extends AtomicBoolean implements BiConsumer<@Nullable Object, @Nullable Throwable> {
+        /** Returns the step that follows the completion of the stage. */
+        abstract Step next();
+
+        /** Follows a stage and starts its work. Returns the next step; null if this thread does not continue. */
+        final @Nullable Step follow(CompletionStage<?> stage, @Nullable Object work) {
+            stage.whenComplete(this);
+            LazyStage.start(work);
+            if (!getAndSet(true)) {
+                return null;
+            }
+            // The layers must not mistake the caller's cancellation for an outcome; drive() handles it at any step.
+            return result.isDone() ? Step.DONE : next();
+        }
+
+        /** Called once the stage has completed. */
+        final void arrive() {
+            if (getAndSet(true)) {
+                result.resume(() -> drive(next()));
+            }
+        }
+    }
+
+    /** The wait for the outcome of an attempt or a layer. */
+    @SuppressWarnings("serial") // It is never serialized.
+    private final class OutcomeWait extends Wait {
+        private final boolean attempt;
+        private final boolean isLazy;
+
+        /** The decision of the layers, if a value has passed them before {@link #arrive}. */
+        private @Nullable Step decided;
+
+        OutcomeWait(boolean attempt, boolean isLazy) {
+            this.attempt = attempt;
+            this.isLazy = isLazy;
+        }
+
+        @Override
+        public void accept(@Nullable Object value, @Nullable Throwable failure) {
+            if (failure != null) {
+                run.fail(Stages.unwrapped(failure));
+                arrive();
+                return;
+            }
+            run.succeed(value);
+            Executor executor = run.stages().callersExecutor();
+            ReactiveResult<?> adapter = run.stages().adapter();
+            if (executor != null && adapter != null) {
+                adapter.deliver(
+                        executor,
+                        () -> result.resumeHere(() -> {
+                            layers.moveBeforeFailure();
+                            pass(settle(attempt));
+                        }));
+            } else if (isLazy) {
+                result.resume(() -> pass(settle(attempt)));
+            } else {
+                arrive();
+            }
+        }
+
+        private void pass(Step step) {
+            if (step == Step.MOVE) {
+                result.resume(() -> pass(layers.settle()));
+            } else if (step == Step.DONE) {
+                drive(step);
+            } else {
+                decided = step;
+                arrive();
+            }
+        }
+
+        @Override
+        Step next() {
+            return decided != null ? decided : settle(attempt);
+        }
     }
 }

@@ -79,9 +79,6 @@ public final class Way {
      */
     private final @Nullable DeferredResult<?> deferred;
 
-    /** This way without policies, for the result that {@link #deferred} returns; null without an adapter. */
-    private final @Nullable Way unguarded;
-
     /** Whether every call takes the detour. */
     private final boolean detours;
 
@@ -151,7 +148,6 @@ public final class Way {
                 && AutoCloseable.class.isAssignableFrom(method.valueType());
         List<Admission> admissions = plan.admissions();
         deferred = method == null || plan.isEmpty() ? null : method.deferred();
-        unguarded = deferred == null ? null : new Way(type, method, environment, Plan.EMPTY, slots);
         // The fast path cannot publish attempts, defer a call, call more admissions than it has slots, or record the
         // position of an argument for another attempt.
         detours = followed
@@ -378,11 +374,6 @@ public final class Way {
     @Nullable
     DeferredResult<?> deferred() {
         return deferred;
-    }
-
-    /** Returns this way without policies if the result is {@linkplain #deferred() deferred}; otherwise this way. */
-    Way unguarded() {
-        return unguarded == null ? this : unguarded;
     }
 
     boolean hasCloseableValues() {

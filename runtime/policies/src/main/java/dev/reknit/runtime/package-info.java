@@ -29,6 +29,7 @@
  *   <li>Asynchronous results: {@code AttemptStages}, {@code Stages},
  *       {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
+ *       {@code ReactiveResult}, {@code LazyCall}, {@code LazyStage}, {@code GuardedStream},
  *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
  *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code StrayAttempt},
  *       {@code CapturedContext}, {@code Carried}.

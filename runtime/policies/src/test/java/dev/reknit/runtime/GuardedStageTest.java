@@ -8,7 +8,6 @@ import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.SystemTime;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** The stage that the caller of an asynchronous method receives: how it follows attempts, fails and is cancelled. */
@@ -20,12 +19,13 @@ class GuardedStageTest {
     };
 
     private final Environment environment = new Environment(SystemTime.INSTANCE, AT_ONCE, null);
-    private final GuardedStage stage = new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class));
+    private final GuardedStage stage =
+            new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class), () -> {});
 
     @Test
     void waitEndsBeforeItsHandleIsStored_cancellationStillReachesTheAttempt() {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
-        stage.after(AT_ONCE, 1, () -> stage.follow(attempt, (value, failure) -> {}, () -> {}));
+        stage.after(AT_ONCE, 1, () -> stage.beginStep(attempt, null));
         stage.cancel(true);
         assertThat(attempt).isCancelled();
     }
@@ -40,24 +40,9 @@ class GuardedStageTest {
     }
 
     @Test
-    void stageDependsOnAnother_failureIsUnwrapped() {
-        IllegalStateException cause = new IllegalStateException();
-        Throwable[] seen = new Throwable[1];
-        boolean there = stage.follow(
-                CompletableFuture.failedFuture(new CompletionException(cause)),
-                (value, failure) -> seen[0] = failure,
-                () -> {});
-        assertThat(there).isTrue();
-        assertThat(seen[0]).isSameAs(cause);
-    }
-
-    @Test
-    void attemptCompletesLater_continuesInTheEnvironmentOfTheCall() {
-        CompletableFuture<Object> attempt = new CompletableFuture<>();
+    void resumedCall_continuesInItsEnvironment() {
         Environment[] seen = new Environment[1];
-        assertThat(stage.follow(attempt, (value, failure) -> {}, () -> seen[0] = Environment.current()))
-                .isFalse();
-        attempt.complete("done");
+        stage.resume(() -> seen[0] = Environment.current());
         assertThat(seen[0]).isSameAs(environment);
     }
 
@@ -65,8 +50,9 @@ class GuardedStageTest {
     void callerHasCancelled_nothingFurtherIsStarted() {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
         boolean[] wentOn = {false};
-        stage.follow(attempt, (value, failure) -> {}, () -> wentOn[0] = true);
+        stage.beginStep(attempt, null);
         stage.cancel(true);
+        stage.resume(() -> wentOn[0] = true);
         assertThat(attempt).isCancelled();
         assertThat(wentOn[0]).isFalse();
     }

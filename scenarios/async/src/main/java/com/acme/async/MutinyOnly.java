@@ -6,6 +6,7 @@ import dev.reknit.runtime.Guard;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /** An application that needs no library but Mutiny. It prints how many attempts its calls make. */
 public final class MutinyOnly {
@@ -30,17 +31,23 @@ public final class MutinyOnly {
         return Multi.createFrom().failure(new IOException("busy"));
     }
 
-    private int attemptsOf(Uni<String> call) {
-        call.onFailure().recoverWithNull().await().indefinitely();
-        int made = attempts;
+    private void print(String name, Supplier<Uni<String>> call) {
         attempts = 0;
-        return made;
+        try {
+            call.get().onFailure().recoverWithNull().await().indefinitely();
+            System.out.println(name + ": " + attempts);
+        } catch (IllegalStateException refused) {
+            System.out.println(name + ": " + attempts + ", " + refused.getMessage());
+        }
     }
 
     public static void main(String[] args) {
         MutinyOnly shop = new MutinyOnly();
-        System.out.println("Uni: " + shop.attemptsOf(shop.price()));
-        System.out.println("Multi: " + shop.attemptsOf(shop.offers().toUni()));
-        Guard.client(Catalog.class, () -> Uni.createFrom().item("tea"));
+        shop.print("Uni", shop::price);
+        shop.print("Multi", () -> shop.offers().toUni());
+        shop.print(
+                "Client",
+                () -> Guard.client(Catalog.class, () -> Uni.createFrom().item("tea"))
+                        .name());
     }
 }

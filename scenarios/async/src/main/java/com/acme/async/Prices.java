@@ -6,6 +6,7 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import io.lettuce.core.RedisFuture;
 import io.reactivex.rxjava3.core.Completable;
+import io.reactivex.rxjava3.core.Observable;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
@@ -29,6 +30,15 @@ final class Prices {
     @Timeout(1_000)
     <T> RedisFuture<T> byRedis(Supplier<RedisFuture<T>> command) {
         return command.get();
+    }
+
+    @Retry(maxRetries = 1, jitter = 0, on = "isStale")
+    Observable<String> freshRows(Supplier<Observable<String>> query) {
+        return query.get();
+    }
+
+    boolean isStale(String row) {
+        return row.equals("stale");
     }
 
     @Fallback(fallbackMethod = "listPrice")

@@ -16,7 +16,7 @@ final class Caller extends BaseSubscriber<String> {
     private final Kind kind;
     private final long demand;
 
-    private Caller(Kind kind, long demand) {
+    Caller(Kind kind, long demand) {
         this.kind = kind;
         this.demand = demand;
     }

@@ -7,16 +7,19 @@ import dev.reknit.launcher.ChildJvm;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Applications that have only some of the optional dependencies. The agent weaves them. */
+/** Applications that have only some of the optional dependencies. */
 class DependenciesTest {
     private static final String MUTINY = "mutiny-[0-9]|jctools|smallrye-common|reknit-annotations|/annotations/target/"
             + "|reknit-policies|/runtime/policies/target/|caffeine";
-    private static final String ASYNC = "|reknit-async|/extensions/async/target/";
+    private static final String ADAPTERS = "|reknit-(async|reactor)|/extensions/(async|reactor)/target/";
 
     @TempDir
     Path folder;
@@ -30,14 +33,23 @@ class DependenciesTest {
         }
     }
 
-    /** Returns the output and the log of an application with the entries of the class path that match. */
+    private static String entries(String pattern) {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(each -> each.replace('\\', '/').matches(".*(" + pattern + ").*"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Returns the output and the log of an application that the agent weaves, with the entries that match. */
     private String run(String entries, Class<?> main, Object... arguments) throws Exception {
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(each -> each.replace('\\', '/').matches(".*(" + entries + "|test-classes).*"))
-                .collect(Collectors.joining(
-                        File.pathSeparator, System.getProperty("unwoven.classes") + File.pathSeparator, ""));
+        String classPath =
+                System.getProperty("unwoven.classes") + File.pathSeparator + entries(entries + "|test-classes");
+        return run(List.of("-javaagent:" + System.getProperty("agent.jar")), classPath, main, arguments);
+    }
+
+    private String run(List<String> options, String classPath, Class<?> main, Object... arguments) throws Exception {
         Process child = ChildJvm.java()
-                .options("-javaagent:" + System.getProperty("agent.jar"), "-Xlog:class+load:file=classes.txt")
+                .options(options.toArray(String[]::new))
+                .options("-Xlog:class+load:file=classes.txt")
                 .classPath(classPath)
                 .main(main, arguments)
                 .directory(folder.toFile())
@@ -48,34 +60,49 @@ class DependenciesTest {
         return output;
     }
 
-    @Test
-    void withoutTheArtifact_nothingIsRepeated_andTheLogNamesTheDependency() throws Exception {
-        String output = run(MUTINY, MutinyOnly.class);
-
-        assertThat(output).contains("Uni: 1", "Multi: 1");
-        assertThat(output.lines())
-                .anyMatch(each ->
-                        each.matches(".*METHOD_DEFERS_WORK.*price.*add the dependency dev.reknit:reknit-async.*"))
-                .anyMatch(each -> each.matches(".*offers.*dev.reknit:reknit-async and dev.reknit:reknit-reactor.*"))
-                .anyMatch(each -> each.matches(".*DEFERRED_RESULT_UNGUARDED.*name.*add dev.reknit:reknit-async.*"));
+    private static void assertRefused(String output) {
+        for (String each : List.of("Uni", "Multi", "Client")) {
+            assertThat(output).containsPattern("(?m)^" + each + ": 0, .*dd the dependency dev.reknit:reknit-async");
+        }
     }
 
     @Test
-    void withoutReactor_singleValuesAreGuarded_andAbsentLibrariesCauseNoMessage() throws Exception {
-        String output = run(MUTINY + ASYNC, MutinyOnly.class);
+    void agentFindsNoAdapter_theCallThrowsBeforeItsBody() throws Exception {
+        assertRefused(run(MUTINY, MutinyOnly.class));
+    }
 
-        assertThat(output).contains("Uni: 3", "Multi: 1").doesNotContain("SERVICE_PROVIDER_SKIPPED", "UNGUARDED");
-        assertThat(output.lines().filter(each -> each.contains("METHOD_DEFERS_WORK")))
-                .singleElement()
-                .asString()
-                .contains("offers", "add the dependency dev.reknit:reknit-reactor");
+    @Test
+    void adapterIsMissingOnlyAtRunTime_theCallThrowsBeforeItsBody() throws Exception {
+        assertRefused(run(List.of(), entries(MUTINY + "|woven-classes"), MutinyOnly.class));
+    }
+
+    @Test
+    void withOneLibrary_itsTypesAreGuarded_andTheOthersCostNothing() throws Exception {
+        String output = run(MUTINY + ADAPTERS, MutinyOnly.class);
+
+        assertThat(output).contains("Uni: 3", "Multi: 3").doesNotContain("SERVICE_PROVIDER_SKIPPED", "DEFER");
         assertThat(Files.readString(folder.resolve("classes.txt")))
                 .contains("UniResult")
-                .doesNotContain("RxResults", "VertxExecutors", "StreamAdapter");
+                .doesNotContain("RxResults", "VertxExecutors", "MonoResult", "FlowCollection");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void adaptersAreModules_theLibraryMayBeOnEitherPath(boolean isModule) throws Exception {
+        String reknit = "reknit-annotations|/annotations/target/|reknit-policies|/runtime/policies/target/|caffeine"
+                + "|slf4j-api" + ADAPTERS;
+        String mutiny = "/mutiny-[0-9]|jctools|smallrye-common";
+        List<String> options = List.of(
+                "--module-path=" + entries(isModule ? reknit + "|" + mutiny : reknit),
+                "--add-modules=dev.reknit.policies" + (isModule ? ",io.smallrye.mutiny" : ""));
+
+        String output = run(options, entries(isModule ? "woven-classes" : "woven-classes|" + mutiny), MutinyOnly.class);
+
+        assertThat(output).contains("Uni: 3", "Multi: 3");
     }
 
     @Test
-    void typesWithoutAnAdapter_areLogged() throws Exception {
+    void typesWithoutAnAdapter_areErrors() throws Exception {
         String output = run(
                 MUTINY + "|retrofit|spring-web|lettuce|rxjava|vertx-core",
                 Loader.class,
@@ -83,8 +110,8 @@ class DependenciesTest {
                 Prices.class.getName());
 
         assertThat(output.lines())
-                .anyMatch(each -> each.matches(".*METHOD_RETURNS_UNFINISHED_CALL.*retrofit2.Call.*"))
-                .anyMatch(each -> each.matches(".*METHOD_RETURNS_UNFINISHED_CALL.*async.DeferredResult.*"))
+                .anyMatch(each -> each.matches(".*retrofit2.Call, whose work.*return a CompletableFuture.*"))
+                .anyMatch(each -> each.matches(".*async.DeferredResult, whose work.*return a CompletableFuture.*"))
                 .anyMatch(each -> each.matches(".*RedisFuture, which Reknit cannot create.*add the dependency.*"));
     }
 }

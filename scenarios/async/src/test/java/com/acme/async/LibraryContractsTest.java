@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.reactivex.rxjava3.core.Completable;
+import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Maybe;
+import io.reactivex.rxjava3.core.Observable;
+import io.reactivex.rxjava3.core.Single;
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -96,12 +99,17 @@ class LibraryContractsTest {
         List<Caller> callers = List.of(
                 Caller.of(Kind.VERTX_FUTURE, retried(Kind.VERTX_FUTURE, () -> Future.failedFuture(busy))),
                 Caller.of(Kind.UNI, retried(Kind.UNI, () -> Uni.createFrom().failure(busy))),
+                Caller.of(Kind.SINGLE, retried(Kind.SINGLE, () -> Single.error(busy))),
+                Caller.of(Kind.MAYBE, retried(Kind.MAYBE, () -> Maybe.error(busy))),
+                Caller.of(Kind.COMPLETABLE, retried(Kind.COMPLETABLE, () -> Completable.error(busy))),
+                Caller.of(Kind.OBSERVABLE, retried(Kind.OBSERVABLE, () -> Observable.error(busy))),
+                Caller.of(Kind.FLOWABLE, retried(Kind.FLOWABLE, () -> Flowable.error(busy))),
                 Caller.of(
                         Kind.MULTI, retried(Kind.MULTI, () -> Multi.createFrom().failure(busy))));
 
         time.advance(ofMillis(200));
 
-        assertThat(attempts).hasValue(9);
+        assertThat(attempts).hasValue(3 * callers.size());
         assertThat(callers).allMatch(each -> each.failure == busy);
     }
 

@@ -30,7 +30,7 @@ class ReactiveStreamsTckTest {
                 .sorted(Comparator.comparing(Method::getName))
                 .toList();
         assertThat(cases).hasSizeGreaterThan(20);
-        return Stream.of(Kind.PUBLISHER, Kind.MULTI, Kind.FLOWABLE)
+        return Stream.of(Kind.FLUX, Kind.PUBLISHER, Kind.MULTI, Kind.FLOWABLE)
                 .flatMap(kind ->
                         cases.stream().map(each -> dynamicTest(kind + " " + each.getName(), () -> run(kind, each))));
     }
@@ -67,7 +67,7 @@ class ReactiveStreamsTckTest {
         private Publisher<String> guarded(Flux<String> work) {
             Client remote = Remote.client(kind, () -> work);
             Object result = kind.result(ResultTypesTest.guarded(kind, remote, remote, "Timeout"));
-            return kind == Kind.FLOWABLE
+            return kind == Kind.FLOWABLE || kind == Kind.FLUX
                     ? (Publisher<String>) result
                     : FlowAdapters.toPublisher((Flow.Publisher<String>) result);
         }

@@ -95,6 +95,13 @@ class VertxContextTest {
         onContext(() -> null);
     }
 
+    /** The elements of a stream arrive on the thread that emits them, here that of the test. */
+    private void assertOnLoop(Kind kind, int attempts) {
+        assertThat(places).hasSize(attempts + 1);
+        assertThat(places.subList(0, attempts)).containsOnly(ON_LOOP);
+        assertThat(places).endsWith(Kind.streams().contains(kind) ? "request null, other thread" : ON_LOOP);
+    }
+
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
@@ -111,7 +118,7 @@ class VertxContextTest {
         step(() -> remote.request(3).answer("list price"));
 
         result.get(30, SECONDS);
-        assertThat(places).hasSize(5).containsOnly(ON_LOOP);
+        assertOnLoop(kind, 4);
     }
 
     @ParameterizedTest
@@ -124,7 +131,7 @@ class VertxContextTest {
         step(() -> remote.request(1).answer("tea"));
 
         assertThat(result.get(30, SECONDS)).isEqualTo("tea");
-        assertThat(places).hasSize(3).containsOnly(ON_LOOP);
+        assertOnLoop(kind, 2);
     }
 
     @ParameterizedTest
@@ -137,7 +144,7 @@ class VertxContextTest {
         step(() -> remote.request(1).answer("tea"));
 
         assertThat(result.get(30, SECONDS)).isEqualTo("tea");
-        assertThat(places).hasSize(3).containsOnly(ON_LOOP);
+        assertOnLoop(kind, 2);
     }
 
     @Test
@@ -198,9 +205,14 @@ class VertxContextTest {
         use(((VertxInternal) vertx).createWorkerContext());
         Client client = guarded(Kind.UNI, "Retry");
         CompletableFuture<String> result = onContext(() -> call(Kind.UNI, client));
+        onContext(() -> null); // The calling handler has returned.
 
         step(() -> remote.request(0).fail("busy"));
-        step(() -> time.advance(ofMillis(100)));
+        CompletableFuture<Void> handler = new CompletableFuture<>();
+        context.runOnContext(busy -> handler.join());
+        time.advance(ofMillis(100));
+        assertThat(remote.requests).as("while another handler runs").hasSize(1);
+        step(() -> handler.complete(null));
         step(() -> remote.request(1).answer("tea"));
 
         assertThat(result.get(30, SECONDS)).isEqualTo("tea");

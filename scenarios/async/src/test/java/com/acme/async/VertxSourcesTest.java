@@ -19,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,7 +90,7 @@ class VertxSourcesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 1025})
+    @ValueSource(ints = {3, 5_000})
     void hotSourceOnAnotherThread_losesNoElement(int count) throws Exception {
         List<String> elements =
                 IntStream.range(0, count).mapToObj(Integer::toString).toList();
@@ -111,23 +110,6 @@ class VertxSourcesTest {
     }
 
     @Test
-    void hugeSourceOnAnotherThread_isPausedUntilTheLoopIsFree() throws Exception {
-        AtomicInteger produced = new AtomicInteger();
-        Sinks.Empty<String> start = Sinks.empty();
-        Flux<String> huge =
-                start.asMono().concatWith(Flux.range(0, 5_000).map(each -> "e" + produced.incrementAndGet()));
-        Caller caller = call(Kind.FLOWABLE, Kind.FLOWABLE.of(huge), "Retry", Long.MAX_VALUE);
-
-        whileLoopIsBusy(() -> {
-            start.tryEmitEmpty();
-            assertThat(produced).hasValue(1 + 1024);
-        });
-
-        assertThat(caller.values).hasSize(5_000).doesNotHaveDuplicates();
-        assertThat(caller.completed).isTrue();
-    }
-
-    @Test
     void boundedDemand_isNotExceeded() throws Exception {
         List<Long> requests = new CopyOnWriteArrayList<>();
         Sinks.Many<String> sink = Sinks.many().unicast().onBackpressureBuffer();
@@ -136,7 +118,7 @@ class VertxSourcesTest {
         whileLoopIsBusy(() -> List.of("a", "b", "c").forEach(sink::tryEmitNext));
 
         assertThat(caller.values).containsExactly("a", "b");
-        assertThat(requests).containsExactly(1L, 1L);
+        assertThat(requests).containsExactly(2L);
     }
 
     @Test

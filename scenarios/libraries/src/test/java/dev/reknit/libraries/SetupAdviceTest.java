@@ -374,7 +374,7 @@ class SetupAdviceTest {
                         each -> each.descriptor()
                                 .name()
                                 .matches(
-                                        "dev.reknit(.(runtime|policies|state|store|backup|shipping|durable))?|com.github.benmanes.caffeine|org.slf4j"));
+                                        "dev.reknit(.(runtime|policies|state|store|backup|shipping|durable|reactor|async))?|com.github.benmanes.caffeine|org.slf4j"));
     }
 
     // ---- files

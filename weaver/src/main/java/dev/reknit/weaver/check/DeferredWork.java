@@ -10,31 +10,25 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Detects result types, such as publishers and tasks, whose work runs only after the method has returned. A policy
- * guards only the method call and not that deferred work, unless a {@link DeferredResult} exists for the type.
+ * Detects result types, such as publishers and tasks, whose work runs only after the method has returned. Policies
+ * reach that work only through a {@link DeferredResult}. A task without one is refused. A lazy sequence or a function
+ * gets a warning, since the policies may be meant for the call that opens it.
  */
 public final class DeferredWork {
     private static final String SERVICE = DeferredResult.class.getName();
     private static final String FUTURE = "java/util/concurrent/Future";
     private static final String STAGE = "java/util/concurrent/CompletionStage";
-
-    /** The deferred types, including their subtypes, keyed by the fix to suggest. */
-    private static final Map<String, List<String>> TYPES_BY_REMEDY = Map.of(
-            "return a collection",
-            LaterWork.SEQUENCES,
-            "return a CompletionStage, or add a service for the type (" + SERVICE + ")",
-            LaterWork.TASKS);
 
     /**
      * Functions that the caller may run later. They are matched exactly, because their subtypes are often plain data
@@ -46,17 +40,12 @@ public final class DeferredWork {
             "java/lang/Runnable",
             "kotlin/jvm/functions/Function0");
 
-    /** Reknit's own services, listed for class indexes that cannot read service files. */
-    private static final List<String> BUILT_IN_SERVICES =
-            List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
-
-    /** A class of each artifact that {@link Parts#adapterArtifacts} names. */
+    /** The provider of each artifact that {@link Parts#adapterArtifact} names. */
     private static final Map<String, String> CLASS_BY_ARTIFACT = Map.of(
             "dev.reknit:reknit-async", "dev/reknit/async/internal/AsyncResults",
-            "dev.reknit:reknit-reactor", "dev/reknit/reactor/FluxResult",
-            "org.jetbrains.kotlinx:kotlinx-coroutines-reactive", "kotlinx/coroutines/reactive/ReactiveFlowKt");
+            "dev.reknit:reknit-reactor", "dev/reknit/reactor/ReactorResults");
 
-    /** Deferred types that earlier releases accepted silently, so their warning has a code that fails no build. */
+    /** Tasks that are recognized only by their declared type. */
     private static final List<String> UNFINISHED_CALLS =
             List.of("retrofit2/Call", "org/springframework/web/context/request/async/DeferredResult");
 
@@ -80,17 +69,23 @@ public final class DeferredWork {
                 && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
     }
 
+    /** Returns why policies cannot guard a method that returns a task without an adapter; empty for other methods. */
+    public static Optional<String> refusal(MethodModel method, ClassIndex index) {
+        String remedy = returnsObjectOtherThanStage(method) ? remedyForTask(method.result(), index) : "";
+        return remedy.isEmpty() || isGuarded(method, index)
+                ? Optional.empty()
+                : Optional.of("it returns " + method.result().getClassName()
+                        + ", whose work the policies cannot reach; " + remedy);
+    }
+
     /** Warns if a policy guards only the call, and not the deferred work of its result. */
     public static void warn(Subject at, Problems problems) {
         MethodModel method = at.guarded();
         Type result = method.result();
-        if (!returnsObjectOtherThanStage(method)) {
-            return;
-        }
-        String remedy = remedy(result, at);
+        String remedy = returnsObjectOtherThanStage(method) ? remedy(result, at) : "";
         if (!remedy.isEmpty() && !isGuarded(method, at.index())) {
             problems.warning(
-                    code(result, at.types()),
+                    WeaveCode.METHOD_DEFERS_WORK,
                     at,
                     "guards only the call itself: it returns " + result.getClassName() + ", which does its work later; "
                             + remedy);
@@ -98,8 +93,9 @@ public final class DeferredWork {
     }
 
     /**
-     * Warns of methods in the interface of a pool, a {@code @Redundant} field, that return deferred work, because a
-     * failure of that work causes no failover.
+     * Reports the methods in the interface of a pool, a {@code @Redundant} field, whose deferred work would cause no
+     * failover. A missing dependency is an error. A type without an adapter gets a warning, since the interface may be
+     * a library's, of which the application calls other methods.
      */
     public static void warnOfPool(Subject at, Problems problems, Type declared) {
         if (declared.getSort() != Type.OBJECT) {
@@ -122,18 +118,21 @@ public final class DeferredWork {
     private static void warnOfPoolMethod(Subject at, Problems problems, MethodModel method) {
         Type result = method.result();
         String remedy = method.has(Opcodes.ACC_PUBLIC) && returnsObjectOtherThanStage(method) ? remedy(result, at) : "";
-        if (method.isSuspend() && !isGuarded(method, at.index())) {
-            problems.warning(
-                    WeaveCode.METHOD_DEFERS_WORK,
+        if ((remedy.isEmpty() && !method.isSuspend()) || isGuarded(method, at.index())) {
+            return;
+        }
+        if (method.isSuspend()) {
+            problems.error(
                     at,
-                    "does not fail over once " + method.name()
+                    "cannot fail over once " + method.name()
                             + " has suspended; add the dependency dev.reknit:reknit-kotlin");
-        } else if (!remedy.isEmpty() && !isGuarded(method, at.index())) {
-            problems.warning(
-                    code(result, at.types()),
-                    at,
-                    "does not fail over once " + method.display() + " has returned its " + result.getClassName() + "; "
-                            + remedy);
+            return;
+        }
+        String message = " fail over once " + method.display() + " has returned its " + result.getClassName() + "; ";
+        if (missingDependency(result, at.index()).isEmpty()) {
+            problems.warning(WeaveCode.METHOD_DEFERS_WORK, at, "does not" + message + remedy);
+        } else {
+            problems.error(at, "cannot" + message + remedy);
         }
     }
 
@@ -142,66 +141,58 @@ public final class DeferredWork {
         return method.result().getSort() == Type.OBJECT && !method.isAsynchronous();
     }
 
-    /** Returns the advice to add the dependencies that guard a type; empty if there are none, or none is missing. */
-    public static String missingDependencies(Type result, ClassIndex index) {
-        List<String> missing = new ArrayList<>();
-        for (String each : Parts.adapterArtifacts(result.getClassName())) {
-            if (index.find(Objects.requireNonNull(CLASS_BY_ARTIFACT.get(each))).isEmpty()) {
-                missing.add(each);
-            }
-        }
-        return missing.isEmpty()
+    /** Returns the advice to add the dependency that guards a type; empty if there is none, or it is not missing. */
+    public static String missingDependency(Type result, ClassIndex index) {
+        String artifact = Parts.adapterArtifact(result.getClassName());
+        return artifact == null
+                        || index.find(Objects.requireNonNull(CLASS_BY_ARTIFACT.get(artifact)))
+                                .isPresent()
                 ? ""
-                : (missing.size() == 1 ? "add the dependency " : "add the dependencies ")
-                        + String.join(" and ", missing);
-    }
-
-    private static WeaveCode code(Type deferred, Types types) {
-        return generalRemedy(deferred.getInternalName(), types).isEmpty()
-                ? WeaveCode.METHOD_RETURNS_UNFINISHED_CALL
-                : WeaveCode.METHOD_DEFERS_WORK;
+                : "add the dependency " + artifact;
     }
 
     /** Returns the fix to suggest for a deferred type; empty if the type is not deferred. */
     private static String remedy(Type result, Subject at) {
         String name = result.getInternalName();
-        String dependencies = missingDependencies(result, at.index());
-        String remedy = dependencies.isEmpty() ? generalRemedy(name, at.types()) : dependencies;
-        return remedy.isEmpty() && !isCommonJdkType(name) && at.types().isAny(name, UNFINISHED_CALLS)
-                ? "return a CompletableFuture"
-                : remedy;
-    }
-
-    private static String generalRemedy(String name, Types types) {
-        if (name.startsWith("reactor/core/")) {
-            return "add the dependency dev.reknit:reknit-reactor, and declare the result as a Mono or Flux";
+        String remedy = remedyForTask(result, at.index());
+        if (!remedy.isEmpty()) {
+            return remedy;
         }
-        for (Map.Entry<String, List<String>> each : TYPES_BY_REMEDY.entrySet()) {
-            if (types.isAny(name, each.getValue())) {
-                return each.getKey();
-            }
+        if (at.types().isAny(name, LaterWork.SEQUENCES)) {
+            return "return a collection";
         }
         return FUNCTIONS.contains(name) ? "guard what it calls" : "";
     }
 
-    /**
-     * Whether {@code reknit-async} handles the type, or a {@link DeferredResult} service has it as its type argument.
-     */
+    /** Returns the fix to suggest for a future, a publisher or the like; empty for any other type. */
+    private static String remedyForTask(Type result, ClassIndex index) {
+        String name = result.getInternalName();
+        String dependency = missingDependency(result, index);
+        if (!dependency.isEmpty() || isCommonJdkType(name)) {
+            return dependency;
+        }
+        Types types = new Types(index);
+        if (types.isAny(name, List.of("org/reactivestreams/Publisher", "java/util/concurrent/Flow$Publisher"))) {
+            return "declare the result as a Mono, Flux, Flowable, Multi or Flow.Publisher";
+        }
+        return types.isAny(name, LaterWork.TASKS) || types.isAny(name, UNFINISHED_CALLS)
+                ? "return a CompletableFuture, or add a service for the type (" + SERVICE + ")"
+                : "";
+    }
+
+    /** Whether an adapter of Reknit handles the type, or a {@link DeferredResult} service has it as its type argument. */
     private static boolean hasService(Type result, ClassIndex index) {
         String name = result.getInternalName();
-        boolean isAsyncType = !Parts.adapterArtifacts(result.getClassName()).isEmpty();
-        if (isAsyncType && missingDependencies(result, index).isEmpty()) {
+        boolean isKnown = Parts.adapterArtifact(result.getClassName()) != null;
+        if (isKnown && missingDependency(result, index).isEmpty()) {
             return true;
         }
         if (isCommonJdkType(name)
-                || (!isAsyncType
-                        && index.find(name).filter(DeferredWork::isGeneric).isEmpty())) {
+                || (!isKnown && index.find(name).filter(DeferredWork::isGeneric).isEmpty())) {
             return false;
         }
         Types types = new Types(index);
-        List<ClassModel> services = new ArrayList<>(index.services(SERVICE));
-        BUILT_IN_SERVICES.forEach(each -> index.find(each).ifPresent(services::add));
-        for (ClassModel each : services) {
+        for (ClassModel each : index.services(SERVICE)) {
             TypeUse of = types.argument(new TypeUse.Named(each.name(), List.of()), SERVICE.replace('.', '/'));
             if (of instanceof TypeUse.Named named && named.name().equals(name)) {
                 return true;

@@ -37,8 +37,7 @@ final class Verdict {
             WeaveCode.STATE_HAS_POOL_INSTANCES,
             WeaveCode.STATE_LAZY_EVALUATED,
             WeaveCode.STATE_READ_RESOLVE_IGNORED,
-            WeaveCode.METHOD_TOO_LONG,
-            WeaveCode.METHOD_RETURNS_UNFINISHED_CALL);
+            WeaveCode.METHOD_TOO_LONG);
 
     private final WovenProject project;
     private final WeaveOptions options;

@@ -6,6 +6,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.List;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -59,6 +60,19 @@ final class Refusals {
                     + " weave the class as it was compiled");
         }
         return foreignStage(method, index);
+    }
+
+    /** Why call policies cannot reach the work of a method's result; empty if they can, or need not. */
+    static Optional<String> ofResult(MethodModel method, List<Applied> applied, ClassIndex index) {
+        for (Applied each : applied) {
+            // A rate limit counts calls, whenever their work is done.
+            if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS
+                    && each.guard() != PolicyAnnotation.RATE_LIMIT
+                    && !each.guard().isRecorded()) {
+                return DeferredWork.refusal(method, index);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether a suspend function emits to a flow or sequence, and so must stay in its caller's coroutine. */
@@ -119,7 +133,7 @@ final class Refusals {
         if (!stage) {
             return Optional.empty();
         }
-        String dependencies = DeferredWork.missingDependencies(result, index);
+        String dependencies = DeferredWork.missingDependency(result, index);
         return Optional.of("it returns " + result.getClassName() + ", which Reknit cannot create;"
                 + " let it return CompletionStage or CompletableFuture"
                 + (dependencies.isEmpty() ? "" : ", or " + dependencies));

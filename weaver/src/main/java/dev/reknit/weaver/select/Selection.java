@@ -350,6 +350,7 @@ public final class Selection {
     /** Adds a method if it can be woven at all; otherwise reports its policies as inapplicable. */
     private void addIfWeavable(MethodModel method, List<Applied> applied, Problems ofRules) {
         Optional<String> reason = Refusals.reason(type, method, index);
+        reason = reason.isPresent() ? reason : Refusals.ofResult(method, applied, index);
         if (reason.isPresent()) {
             List<Problem> found = unapplied.ofMethod(method, applied, reason.get());
             problems.addAll(found);

@@ -1,14 +1,11 @@
 package dev.reknit.async.internal;
 
-import dev.reknit.runtime.DeferredResult;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import dev.reknit.runtime.ReactiveResult;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An adapter whose calls stay on the Vert.x context of their caller, if it has one. Immutable. */
-abstract class Adapter<T> implements DeferredResult<T> {
+abstract class Adapter<T> implements ReactiveResult<T> {
     private static final boolean HAS_VERTX = AsyncResults.isPresent("io.vertx.core.Vertx");
 
     private final Class<?> type;
@@ -27,26 +24,46 @@ abstract class Adapter<T> implements DeferredResult<T> {
         return HAS_VERTX ? VertxExecutors.current() : null;
     }
 
-    /** Makes a call whose attempts are cancelled on the caller's context, since that runs their cleanup. */
-    final CompletableFuture<@Nullable Object> make(Call<T> call, Function<T, CompletionStage<?>> work) {
-        Executor executor = callersExecutor();
-        return call.make(executor == null ? work : attempt -> cancelledBy(executor, work.apply(attempt)));
+    @Override
+    public final boolean isOnEventLoop() {
+        return HAS_VERTX && VertxExecutors.isOnEventLoop();
     }
 
-    private static CompletableFuture<?> cancelledBy(Executor executor, CompletionStage<?> attempt) {
-        CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
-        var unused = attempt.whenComplete((value, failure) -> {
-            if (failure == null) {
-                outcome.complete(value);
-            } else {
-                outcome.completeExceptionally(failure);
-            }
-        });
-        unused = outcome.whenComplete((value, failure) -> {
-            if (outcome.isCancelled()) {
-                executor.execute(() -> attempt.toCompletableFuture().cancel(true));
-            }
-        });
-        return outcome;
+    /** Vert.x drops the data of a stream, such as a response, that has no handler by the end of the turn. */
+    @Override
+    public final boolean isPerishable(@Nullable Object value) {
+        return value != null && VertxExecutors.isReadStream(value.getClass());
+    }
+
+    /** The first element of a stream stays on the thread that emits it, like the others. */
+    @Override
+    public final void deliver(Executor callers, Runnable task) {
+        if (givesOneValue()) {
+            VertxExecutors.deliver(callers, task);
+        } else {
+            task.run();
+        }
+    }
+
+    @Override
+    public final Throwable wrap(Throwable failure) {
+        return MessageFailure.wrap(failure);
+    }
+
+    @Override
+    public final Throwable unwrap(Throwable failure) {
+        return MessageFailure.unwrap(failure);
+    }
+
+    /** An adapter of a type with several elements. */
+    abstract static class OfStream<T> extends Adapter<T> {
+        OfStream(Class<?> type) {
+            super(type);
+        }
+
+        @Override
+        public final boolean givesOneValue() {
+            return false;
+        }
     }
 }

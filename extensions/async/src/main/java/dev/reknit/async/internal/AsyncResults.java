@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only provider of this artifact. Every library is optional, so an adapter is loaded only when a method declares
- * its type. The weaver knows the same types and their dependencies from {@code Parts.adapterArtifacts}.
+ * its type. The weaver knows the same types from {@code Parts.adapterArtifact}.
  */
 public final class AsyncResults implements DeferredResult<Void> {
     @Override
     public @Nullable DeferredResult<?> adapterFor(Class<?> declared) {
+        // The library may be on the class path, or in a module of another name, while this artifact is a module.
+        AsyncResults.class.getModule().addReads(declared.getModule());
         return switch (declared.getName()) {
             case "io.smallrye.mutiny.Uni" -> new UniResult();
             case "io.reactivex.rxjava3.core.Single" -> new RxResults.OfSingle();
@@ -17,23 +19,19 @@ public final class AsyncResults implements DeferredResult<Void> {
             case "io.reactivex.rxjava3.core.Completable" -> new RxResults.OfCompletable();
             case "io.vertx.core.Future" -> new VertxFutureResult();
             case "io.lettuce.core.RedisFuture" -> new RedisFutureResult();
-            case "io.smallrye.mutiny.Multi" -> hasReactor() ? new MultiResult() : null;
-            case "io.reactivex.rxjava3.core.Observable" -> hasReactor() ? new RxResults.OfObservable() : null;
-            case "io.reactivex.rxjava3.core.Flowable" -> hasReactor() ? new RxResults.OfFlowable() : null;
-            case "java.util.concurrent.Flow$Publisher" -> hasReactor() ? new PublisherResult() : null;
-            case "kotlinx.coroutines.flow.Flow" ->
-                hasReactor() && isPresent("kotlinx.coroutines.reactive.ReactiveFlowKt") ? new KotlinFlowResult() : null;
+            case "io.smallrye.mutiny.Multi" -> new MultiResult();
+            case "io.reactivex.rxjava3.core.Observable" -> new RxResults.OfObservable();
+            case "io.reactivex.rxjava3.core.Flowable" -> new RxResults.OfFlowable();
+            case "java.util.concurrent.Flow$Publisher" -> new PublisherResult();
+            case "kotlinx.coroutines.flow.Flow" -> new KotlinFlowResult();
             default -> null;
         };
     }
 
-    private static boolean hasReactor() {
-        return isPresent("dev.reknit.reactor.FluxResult");
-    }
-
     static boolean isPresent(String className) {
         try {
-            Class.forName(className, /* initialize= */ false, AsyncResults.class.getClassLoader());
+            Class<?> found = Class.forName(className, /* initialize= */ false, AsyncResults.class.getClassLoader());
+            AsyncResults.class.getModule().addReads(found.getModule());
             return true;
         } catch (ClassNotFoundException notADependency) {
             return false;

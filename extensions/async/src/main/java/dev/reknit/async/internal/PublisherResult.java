@@ -1,16 +1,16 @@
 package dev.reknit.async.internal;
 
+import dev.reknit.runtime.GuardedStream;
 import java.util.concurrent.Flow;
-import org.reactivestreams.FlowAdapters;
 
 /** Guards each subscription to a {@link Flow.Publisher}. */
-final class PublisherResult extends StreamAdapter<Flow.Publisher<Object>> {
+final class PublisherResult extends Adapter.OfStream<Flow.Publisher<Object>> {
     PublisherResult() {
         super(Flow.Publisher.class);
     }
 
     @Override
     public Flow.Publisher<Object> defer(Call<Flow.Publisher<Object>> call) {
-        return FlowAdapters.toFlowPublisher(guard(call, FlowAdapters::toPublisher));
+        return GuardedStream.of(this, call, attempt -> attempt);
     }
 }

@@ -1,39 +1,46 @@
 package dev.reknit.async.internal;
 
+import dev.reknit.runtime.GuardedStream;
 import io.reactivex.rxjava3.core.BackpressureStrategy;
 import io.reactivex.rxjava3.core.Completable;
+import io.reactivex.rxjava3.core.CompletableObserver;
 import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Maybe;
+import io.reactivex.rxjava3.core.MaybeObserver;
 import io.reactivex.rxjava3.core.Observable;
 import io.reactivex.rxjava3.core.Single;
-import io.reactivex.rxjava3.functions.Cancellable;
-import java.util.concurrent.CompletableFuture;
+import io.reactivex.rxjava3.core.SingleObserver;
+import io.reactivex.rxjava3.disposables.Disposable;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.FlowAdapters;
 
 /** Guards each subscription to a type of RxJava 3. */
 final class RxResults {
     private RxResults() {}
 
-    /**
-     * Passes the outcome of a call to an emitter, and returns the action that cancels the call. RxJava's own {@code
-     * fromCompletionStage} would leave it running.
-     *
-     * @param onFailure must ignore a failure after disposal, as {@code tryOnError} does
-     */
-    private static Cancellable forward(
-            CompletableFuture<@Nullable Object> outcome,
-            Consumer<@Nullable Object> onValue,
-            Predicate<Throwable> onFailure) {
-        var unused = outcome.whenComplete((value, failure) -> {
-            if (failure == null) {
-                onValue.accept(value);
-            } else {
-                boolean ignored = onFailure.test(failure);
-            }
-        });
-        return () -> outcome.cancel(true);
+    /** Forwards the signals of an attempt. The policies see an empty result as the value null. */
+    private record Relay(ValueCall.Attempt attempt)
+            implements SingleObserver<Object>, MaybeObserver<Object>, CompletableObserver {
+        @Override
+        public void onSubscribe(Disposable subscription) {
+            attempt.subscribed(subscription::dispose);
+        }
+
+        @Override
+        public void onSuccess(Object value) {
+            attempt.complete(value);
+        }
+
+        @Override
+        public void onComplete() {
+            attempt.complete(null);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            attempt.failed(failure);
+        }
     }
 
     static final class OfSingle extends Adapter<Single<Object>> {
@@ -44,15 +51,17 @@ final class RxResults {
         @Override
         public Single<Object> defer(Call<Single<Object>> call) {
             return Single.create(emitter -> {
-                if (!emitter.isDisposed()) {
-                    emitter.setCancellable(
-                            forward(make(call, Single::toCompletionStage), emitter::onSuccess, emitter::tryOnError));
-                }
+                ValueCall<Single<Object>> subscription = new ValueCall<>(
+                        this,
+                        (result, attempt) -> result.subscribe(new Relay(attempt)),
+                        emitter::onSuccess,
+                        emitter::tryOnError);
+                emitter.setCancellable(subscription::cancel);
+                subscription.run(call);
             });
         }
     }
 
-    /** The policies see an empty {@link Maybe} as the value null. */
     static final class OfMaybe extends Adapter<Maybe<Object>> {
         OfMaybe() {
             super(Maybe.class);
@@ -68,10 +77,10 @@ final class RxResults {
                         emitter.onSuccess(value);
                     }
                 };
-                if (!emitter.isDisposed()) {
-                    emitter.setCancellable(forward(
-                            make(call, attempt -> attempt.toCompletionStage(null)), onValue, emitter::tryOnError));
-                }
+                ValueCall<Maybe<Object>> subscription = new ValueCall<>(
+                        this, (result, attempt) -> result.subscribe(new Relay(attempt)), onValue, emitter::tryOnError);
+                emitter.setCancellable(subscription::cancel);
+                subscription.run(call);
             });
         }
     }
@@ -84,40 +93,41 @@ final class RxResults {
         @Override
         public Completable defer(Call<Completable> call) {
             return Completable.create(emitter -> {
-                if (!emitter.isDisposed()) {
-                    emitter.setCancellable(forward(
-                            make(call, attempt -> attempt.toCompletionStage(null)),
-                            none -> emitter.onComplete(),
-                            emitter::tryOnError));
-                }
+                ValueCall<Completable> subscription = new ValueCall<>(
+                        this,
+                        (result, attempt) -> result.subscribe(new Relay(attempt)),
+                        none -> emitter.onComplete(),
+                        emitter::tryOnError);
+                emitter.setCancellable(subscription::cancel);
+                subscription.run(call);
             });
         }
     }
 
-    static final class OfFlowable extends StreamAdapter<Flowable<Object>> {
+    static final class OfFlowable extends Adapter.OfStream<Flowable<Object>> {
         OfFlowable() {
             super(Flowable.class);
         }
 
         @Override
         public Flowable<Object> defer(Call<Flowable<Object>> call) {
-            return Flowable.fromPublisher(guard(call, attempt -> attempt));
+            return Flowable.fromPublisher(
+                    FlowAdapters.toPublisher(GuardedStream.of(this, call, FlowAdapters::toFlowPublisher)));
         }
     }
 
-    /** An {@link Observable} cannot be paused, so its elements are buffered until the policies accept the first. */
-    static final class OfObservable extends StreamAdapter<Observable<Object>> {
+    /** The demand of an {@link Observable} is unbounded, so its elements need no buffer. */
+    static final class OfObservable extends Adapter.OfStream<Observable<Object>> {
         OfObservable() {
             super(Observable.class);
         }
 
         @Override
         public Observable<Object> defer(Call<Observable<Object>> call) {
-            // With BackpressureStrategy.BUFFER, a failure would overtake the buffered elements.
-            return Observable.fromPublisher(guard(
+            return Observable.fromPublisher(FlowAdapters.toPublisher(GuardedStream.of(
+                    this,
                     call,
-                    attempt -> attempt.toFlowable(BackpressureStrategy.MISSING)
-                            .onBackpressureBuffer(/* delayError= */ true)));
+                    attempt -> FlowAdapters.toFlowPublisher(attempt.toFlowable(BackpressureStrategy.MISSING)))));
         }
     }
 }

@@ -2,8 +2,8 @@ package dev.reknit.async.internal;
 
 import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Uni;
-import io.smallrye.mutiny.subscription.Cancellable;
-import java.util.concurrent.CompletableFuture;
+import io.smallrye.mutiny.subscription.UniSubscriber;
+import io.smallrye.mutiny.subscription.UniSubscription;
 import org.jspecify.annotations.Nullable;
 
 /** Guards each subscription to a {@link Uni}. The subscriber's context reaches each attempt. */
@@ -14,25 +14,31 @@ final class UniResult extends Adapter<Uni<Object>> {
 
     @Override
     public Uni<Object> defer(Call<Uni<Object>> call) {
-        return Uni.createFrom()
-                .<Object>context(context ->
-                        Uni.createFrom().completionStage(make(call, attempt -> subscribe(attempt, context))))
-                .onFailure(MessageFailure.class::isInstance)
-                .transform(MessageFailure::unwrap);
+        return Uni.createFrom().emitter(emitter -> {
+            ValueCall<Uni<Object>> subscription = new ValueCall<>(
+                    this,
+                    (result, attempt) -> result.subscribe().withSubscriber(new Relay(attempt, emitter.context())),
+                    emitter::complete,
+                    emitter::fail);
+            emitter.onTermination(subscription::cancel);
+            subscription.run(call);
+        });
     }
 
-    private static CompletableFuture<?> subscribe(Uni<Object> attempt, Context context) {
-        CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
-        Cancellable subscription = attempt.subscribe()
-                .with(
-                        context,
-                        outcome::complete,
-                        failure -> outcome.completeExceptionally(MessageFailure.wrap(failure)));
-        var unused = outcome.whenComplete((value, failure) -> {
-            if (outcome.isCancelled()) {
-                subscription.cancel();
-            }
-        });
-        return outcome;
+    private record Relay(ValueCall.Attempt attempt, Context context) implements UniSubscriber<Object> {
+        @Override
+        public void onSubscribe(UniSubscription subscription) {
+            attempt.subscribed(subscription::cancel);
+        }
+
+        @Override
+        public void onItem(@Nullable Object value) {
+            attempt.complete(value);
+        }
+
+        @Override
+        public void onFailure(Throwable failure) {
+            attempt.failed(failure);
+        }
     }
 }

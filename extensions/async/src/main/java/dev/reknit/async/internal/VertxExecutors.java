@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executors that continue a call on the Vert.x context of its caller. Quarkus keeps the request scope there. */
@@ -20,7 +21,7 @@ final class VertxExecutors {
         if (context == null) {
             return null;
         }
-        if (isOn(context)) {
+        if (context.isEventLoopContext() && isOnEventLoop()) {
             return new OnContext(context);
         }
         try {
@@ -30,6 +31,27 @@ final class VertxExecutors {
         } catch (NoSuchMethodException otherVersion) {
             return new OnContext(context);
         }
+    }
+
+    static boolean isOnEventLoop() {
+        return Context.isOnEventLoopThread();
+    }
+
+    /** Passes on a successful value. A caller that may block gets it in the turn of the event loop that made it. */
+    static void deliver(Executor callers, Runnable task) {
+        if (callers instanceof OffEventLoop blocking && !blocking.usesQueue) {
+            blocking.runHere(task);
+        } else {
+            callers.execute(task);
+        }
+    }
+
+    /** Recognizes {@code ReadStream}, and its counterparts in the bindings for Mutiny and RxJava. */
+    static boolean isReadStream(@Nullable Class<?> type) {
+        return type != null
+                && (type.getName().matches("io\\.vertx\\.(\\w+\\.)?core\\.streams\\.ReadStream")
+                        || isReadStream(type.getSuperclass())
+                        || Stream.of(type.getInterfaces()).anyMatch(VertxExecutors::isReadStream));
     }
 
     /** Blocking code has the context of an event loop too, but runs on another thread. */
@@ -55,12 +77,33 @@ final class VertxExecutors {
 
     /**
      * Runs the tasks of a caller that may block, and whose method may therefore block too. They do not use the worker
-     * pool of Vert.x, because all its threads may be waiting for such calls.
+     * pool of Vert.x, because all its threads may be waiting for such calls. A worker verticle gets its tasks in its
+     * queue, but only once the calling handler has returned, since that handler may be waiting too.
      */
-    private record OffEventLoop(Context context, Method dispatch, Scheduler scheduler) implements Executor {
+    private static final class OffEventLoop implements Executor {
+        private final Context context;
+        private final Method dispatch;
+        private final Scheduler scheduler;
+        private volatile boolean usesQueue;
+
+        OffEventLoop(Context context, Method dispatch, Scheduler scheduler) {
+            this.context = context;
+            this.dispatch = dispatch;
+            this.scheduler = scheduler;
+            try {
+                if (!context.isEventLoopContext()) {
+                    context.runOnContext(handlerHasReturned -> usesQueue = true);
+                }
+            } catch (RejectedExecutionException closed) {
+                // The queue runs no further task, so the call stays outside it.
+            }
+        }
+
         @Override
         public void execute(Runnable task) {
-            if (Context.isOnEventLoopThread()) {
+            if (usesQueue) {
+                new OnContext(context).execute(task);
+            } else if (isOnEventLoop()) {
                 var unused = scheduler.schedule(0, () -> runHere(task));
             } else {
                 runHere(task);

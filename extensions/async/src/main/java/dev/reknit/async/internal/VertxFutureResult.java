@@ -19,8 +19,10 @@ final class VertxFutureResult extends Adapter<Future<Object>> {
     public Future<Object> defer(Call<Future<Object>> call) {
         Context context = Vertx.currentContext();
         CompletableFuture<@Nullable Object> outcome = call.make(VertxFutureResult::follow);
-        Future<Object> result =
-                context == null ? Future.fromCompletionStage(outcome) : Future.fromCompletionStage(outcome, context);
+        // The future of a worker's context would complete in its queue, behind a handler that waits for it.
+        Future<Object> result = context == null || !context.isEventLoopContext()
+                ? Future.fromCompletionStage(outcome)
+                : Future.fromCompletionStage(outcome, context);
         return result.recover(failure -> Future.failedFuture(MessageFailure.unwrap(failure)));
     }
 

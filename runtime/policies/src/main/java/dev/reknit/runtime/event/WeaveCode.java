@@ -50,7 +50,6 @@ public enum WeaveCode implements Condition {
     CONSTANT_MAY_CHANGE("constant that is saved by name may change"),
     RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
-    METHOD_RETURNS_UNFINISHED_CALL("method returns a call or a response that is completed later"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
     STATE_LAZY_EVALUATED("saving evaluates a lazy value"),
     STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),

@@ -3,6 +3,7 @@ package dev.reknit.runtime.hedge;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.LazyStage;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.internal.UnfinishedWork;
@@ -65,6 +66,16 @@ final class StageHedgeLayer implements Layer {
                 work.add(rival);
             }
             return rival;
+        }
+
+        @Override
+        public void followed(CompletionStage<?> rival) throws Throwable {
+            if (rival instanceof LazyStage) {
+                carried.run(() -> {
+                    LazyStage.start(rival);
+                    return null;
+                });
+            }
         }
 
         @Override

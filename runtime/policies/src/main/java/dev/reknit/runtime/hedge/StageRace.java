@@ -59,6 +59,9 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         @Nullable
         CompletionStage<?> startRival() throws Throwable;
 
+        /** Starts the work of the second attempt, now that the race follows it. */
+        default void followed(CompletionStage<?> rival) throws Throwable {}
+
         /** Stops waiting for an attempt, which may have ended. */
         void stop(CompletionStage<?> attempt);
     }
@@ -118,6 +121,11 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             attempts.stop(begun);
         }
         follow(begun);
+        try {
+            attempts.followed(begun);
+        } catch (Throwable broken) {
+            abort(broken);
+        }
     }
 
     private void follow(CompletionStage<?> attempt) {

@@ -47,10 +47,7 @@ public final class Providers<S> implements Iterator<Provider<S>> {
             case "CopyAudit", "JournalPruner" -> List.of("dev.reknit.runtime.durable.DurableCopyAudit");
             case "Coroutines" -> List.of("dev.reknit.kotlin.KotlinCoroutines");
             case "DeferredResult" ->
-                List.of(
-                        "dev.reknit.reactor.MonoResult",
-                        "dev.reknit.reactor.FluxResult",
-                        "dev.reknit.async.internal.AsyncResults");
+                List.of("dev.reknit.reactor.ReactorResults", "dev.reknit.async.internal.AsyncResults");
             case "FolderLocator" -> List.of("dev.reknit.jdbc.JdbcFolderLocator");
             case "LeaseStoreProvider" ->
                 List.of(

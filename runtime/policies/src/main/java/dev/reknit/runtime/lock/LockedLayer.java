@@ -2,8 +2,11 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.ReactiveResult;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.time.Scheduler;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ final class LockedLayer implements Layer {
      */
     private @Nullable Lease outer;
 
+    /** Whether the admission has recorded the minimum hold time, so that the attempt need not. */
+    private boolean isHoldRecorded;
+
     LockedLayer(LockedPolicy policy, Run run) {
         this.policy = policy;
         this.run = run;
@@ -30,13 +36,22 @@ final class LockedLayer implements Layer {
     @Override
     public @Nullable CompletionStage<?> before() {
         name = policy.lockName(run);
+        isHoldRecorded = false;
         Lease around = policy.held(run, name);
         outer = around != null && around.retain() ? around : null;
         if (outer != null) {
             return null;
         }
         NamedLock lock = policy.lock(name);
-        NamedLock.Request newRequest = policy.request(lock);
+        NamedLock.Request newRequest = policy.request(lock, ReactiveResult.of(run));
+        boolean mustServe = lock.enqueue(newRequest);
+        if (newRequest.mustNotBlock()) {
+            request = newRequest;
+            return acquireOnScheduler(lock, newRequest, mustServe);
+        }
+        if (mustServe) {
+            lock.serveNext();
+        }
         if (run.method().asynchronous() && !newRequest.isDone()) {
             request = newRequest;
             policy.expire(lock, newRequest);
@@ -47,11 +62,29 @@ final class LockedLayer implements Layer {
         return null;
     }
 
+    /** Makes the first poll on the scheduler. As on the caller's thread, {@code maxWait} does not cut it short. */
+    private CompletionStage<?> acquireOnScheduler(NamedLock lock, NamedLock.Request pending, boolean mustServe) {
+        Scheduler scheduler = run.environment().scheduler();
+        var unused = scheduler.schedule(0, () -> {
+            if (mustServe) {
+                lock.serveNext();
+            }
+            policy.expire(lock, pending);
+        });
+        isHoldRecorded = true;
+        String held = name;
+        return policy.hasMinHold()
+                ? pending.thenRunAsync(() -> policy.hold(held), task -> scheduler.schedule(0, task))
+                : pending;
+    }
+
     @Override
     public Invoker within(Invoker attempt) {
         return (self, arguments) -> {
             Lease lease = lease();
-            policy.hold(name);
+            if (!isHoldRecorded) {
+                policy.hold(name);
+            }
             lease.enter();
             try {
                 return CoroutineLease.attach(lease, attempt.invoke(self, arguments));
@@ -81,12 +114,32 @@ final class LockedLayer implements Layer {
         if (held != null && lease != null) {
             String lost = lease.whyLost();
             held.end();
+            CompletableFuture<?> release = held.scheduledRelease();
+            if (release != null && lost == null && awaitsRelease()) {
+                Object value = run.value();
+                run.succeed(release.thenApply(done -> unlessLost(held, value)));
+                return AWAIT;
+            }
             lost = lost != null ? lost : held.lostBeforeRelease();
             if (lost != null) {
                 run.fail(policy.lost(lost, run.failure()));
             }
         }
         return PASS;
+    }
+
+    /** Returns whether the outcome waits for the store, which may report that the lease was lost. */
+    private boolean awaitsRelease() {
+        return run.failure() == null
+                && !Objects.requireNonNull(ReactiveResult.of(run)).isPerishable(run.value());
+    }
+
+    private @Nullable Object unlessLost(NamedLock.Request held, @Nullable Object value) {
+        String lost = held.lostBeforeRelease();
+        if (lost != null) {
+            throw policy.lost(lost, /* failure= */ null);
+        }
+        return value;
     }
 
     @Override

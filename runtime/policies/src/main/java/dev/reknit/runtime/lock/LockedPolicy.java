@@ -9,6 +9,7 @@ import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
+import dev.reknit.runtime.ReactiveResult;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.internal.KeyedLockNames;
@@ -90,9 +91,13 @@ final class LockedPolicy implements Policy {
         }
     }
 
-    /** Requests a lock, and counts the outcome. */
-    NamedLock.Request request(NamedLock lock) {
-        NamedLock.Request request = lock.request(maxWaitNanos, this::unusable);
+    boolean hasMinHold() {
+        return minHoldNanos > 0;
+    }
+
+    /** Creates a request for a lock, and counts its outcome. */
+    NamedLock.Request request(NamedLock lock, @Nullable ReactiveResult<?> adapter) {
+        NamedLock.Request request = lock.request(maxWaitNanos, this::unusable, adapter);
         long began = environment.clock().nanoTime();
         var unused = request.whenComplete((done, failure) -> {
             if (failure == null) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.ReactiveResult;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
@@ -22,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A request is served in these steps:
  *
  * <ol>
- *   <li>{@link #request} queues it. Unless the lock is {@link #busy}, {@link #serveNext} follows at once.
+ *   <li>{@link #enqueue} queues it. Unless the lock is {@link #busy}, {@link #serveNext} follows at once.
  *   <li>{@link #poll} asks the store on behalf of the first request. If the store refuses or is unavailable,
  *       {@link #pollLater} repeats that with a growing pause, until the request is granted, fails or is withdrawn.
  *   <li>When the lease is released, or the polling request has failed or is withdrawn, {@link #scheduleNext} continues
  *       with the next request.
  * </ol>
+ *
+ * <p>An event loop never calls the store: its first poll and its release run on the scheduler.
  */
 final class NamedLock {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -66,17 +69,39 @@ final class NamedLock {
     /** Why the latest poll did not get the lock, for the message of a request that times out. */
     private volatile String refusal = "it is held in this process";
 
+    /** The latest release that was left to the scheduler; null if there is none. */
+    private volatile @Nullable Runnable scheduledRelease;
+
     /** An attempt's request for the lock. The future completes when the lock is acquired. */
     final class Request extends CompletableFuture<@Nullable Void> {
         private final long beganNanos = environment.clock().nanoTime();
         private final long maxWaitNanos;
         private final UnaryOperator<RuntimeException> wrapMisconfiguration;
+        private final @Nullable ReactiveResult<?> adapter;
         private @Nullable Lease lease;
         private volatile @Nullable String lostBeforeRelease;
 
-        private Request(long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration) {
+        /** Completes when the scheduler has released the lease; null unless it is to do so. */
+        private volatile @Nullable CompletableFuture<@Nullable Void> released;
+
+        private Request(
+                long maxWaitNanos,
+                UnaryOperator<RuntimeException> wrapMisconfiguration,
+                @Nullable ReactiveResult<?> adapter) {
             this.maxWaitNanos = maxWaitNanos;
             this.wrapMisconfiguration = wrapMisconfiguration;
+            this.adapter = adapter;
+        }
+
+        /** Returns whether the current thread is an event loop that the store could block. */
+        boolean mustNotBlock() {
+            return adapter != null && !(store instanceof MemoryLeaseStore) && adapter.isOnEventLoop();
+        }
+
+        /** Returns the release that was left to the scheduler; null if there is none. */
+        @Nullable
+        CompletableFuture<?> scheduledRelease() {
+            return released;
         }
 
         /** Returns how much longer this request may wait. Time spent in calls to the store counts as waiting. */
@@ -120,22 +145,27 @@ final class NamedLock {
     }
 
     /**
-     * Queues an attempt's request for the lock. The request may already be granted when this method returns.
+     * Creates an attempt's request for the lock, for {@link #enqueue}.
      *
      * @param wrapMisconfiguration converts the exception of a misconfigured store into the failure of the request
+     * @param adapter recognizes the event loops of the call; null if it has none
      */
-    Request request(long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration) {
-        Request request = new Request(maxWaitNanos, wrapMisconfiguration);
-        synchronized (this) {
-            queue.add(request);
-            if (busy) {
-                return request;
-            }
-            busy = true;
-            turnBeganNanos = environment.clock().nanoTime();
+    Request request(
+            long maxWaitNanos,
+            UnaryOperator<RuntimeException> wrapMisconfiguration,
+            @Nullable ReactiveResult<?> adapter) {
+        return new Request(maxWaitNanos, wrapMisconfiguration, adapter);
+    }
+
+    /** Queues a request. Returns true if the lock was idle; the caller must then have {@link #serveNext} called. */
+    synchronized boolean enqueue(Request request) {
+        queue.add(request);
+        if (busy) {
+            return false;
         }
-        serveNext();
-        return request;
+        busy = true;
+        turnBeganNanos = environment.clock().nanoTime();
+        return true;
     }
 
     /**
@@ -181,7 +211,7 @@ final class NamedLock {
     }
 
     /** Polls for the first request that still waits, or ends the busy state if there is none. */
-    private void serveNext() {
+    void serveNext() {
         Request first;
         synchronized (this) {
             while (!queue.isEmpty() && queue.peek().isDone()) {
@@ -207,6 +237,11 @@ final class NamedLock {
         long askedNanos;
         LeaseStore.Answer answer;
         try {
+            // Otherwise the store would refuse the lock to the process that has just given it up.
+            Runnable pending = scheduledRelease;
+            if (pending != null) {
+                pending.run();
+            }
             askedNanos = environment.clock().nanoTime();
             answer = store.take(
                     name,
@@ -311,7 +346,30 @@ final class NamedLock {
     }
 
     private void release(Request holder, Renewal renewal) {
-        holder.lostBeforeRelease = renewal.release();
+        if (holder.mustNotBlock()) {
+            releaseLater(holder, renewal);
+        } else {
+            holder.lostBeforeRelease = renewal.release();
+        }
         scheduleNext();
+    }
+
+    private void releaseLater(Request holder, Renewal renewal) {
+        CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
+        Runnable release = () -> {
+            synchronized (holder) {
+                String lost = renewal.release(); // Only the first call has an effect.
+                holder.lostBeforeRelease = lost != null ? lost : holder.lostBeforeRelease;
+            }
+        };
+        holder.released = released;
+        scheduledRelease = release;
+        var unused = environment.scheduler().schedule(0, () -> {
+            try {
+                release.run();
+            } finally {
+                released.complete(null);
+            }
+        });
     }
 }

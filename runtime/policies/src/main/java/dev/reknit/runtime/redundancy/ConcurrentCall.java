@@ -8,6 +8,7 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.LazyStage;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.event.InstanceEvent;
@@ -39,11 +40,11 @@ import org.jspecify.annotations.Nullable;
  * and may call application code, such as a result predicate. Starting new attempts and completing the caller's future
  * happen outside decisions, since those may take any time.
  *
- * <p>{@link #launch} or {@link #await} starts the call. Each {@link Attempt} is <i>settled</i> once: by {@link #ended}
+ * <p>{@link LazyStage#start} or {@link #await} starts the call. Each {@link Attempt} is <i>settled</i> once: by {@link #ended}
  * if the instance answers, by {@link #hung} if its time is up, by {@link #notStarted} if it gets no thread, or by
  * {@link Attempt#cancel}. The first three normally lead to {@link #judge}.
  */
-final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
+final class ConcurrentCall extends LazyStage {
     private final Failover failover;
     private final Run run;
     private final FieldPlan plan;
@@ -90,8 +91,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         this.election = plan.strategy() == Strategy.VOTE ? new Election(failover, this) : null;
     }
 
-    /** Begins the call, and returns it as the future of its outcome. */
-    ConcurrentCall launch() {
+    @Override
+    protected void begin() {
         decide(() -> {
             if (election != null) {
                 election.begin();
@@ -99,13 +100,12 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 schedule(failover.first());
             }
         });
-        return this;
     }
 
     /** Begins the call and waits for its outcome. */
     @Nullable
     Object await() throws Throwable {
-        launch();
+        begin();
         try {
             return AttemptThreads.await(this, environment);
         } catch (ExecutionException failed) {
@@ -297,7 +297,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** Invokes a member, and starts the work of an asynchronous result. */
+    /** Invokes a member, and returns the stage of an asynchronous result. */
     @Nullable
     Object start(Choice choice) throws Throwable {
         Object result = failover.invoke(choice);
@@ -468,6 +468,20 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 choice.releaseAfter(run.rest(value));
                 decide(() -> ended(this, value, failure == null ? null : Stages.unwrapped(failure)));
             });
+            if (outcome instanceof LazyStage) {
+                startWork(outcome);
+            }
+        }
+
+        private void startWork(CompletionStage<?> work) {
+            try {
+                carried.run(() -> {
+                    LazyStage.start(work);
+                    return null;
+                });
+            } catch (Throwable broken) {
+                work.toCompletableFuture().completeExceptionally(broken);
+            }
         }
 
         /** Calls the instance: a blocking method on another thread, an asynchronous one on this thread. */

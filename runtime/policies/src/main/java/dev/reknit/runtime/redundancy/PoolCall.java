@@ -134,7 +134,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     public @Nullable Object make() throws Throwable {
         if (failover.plan().isConcurrent()) {
             ConcurrentCall race = new ConcurrentCall(failover, Objects.requireNonNull(run));
-            return path.asynchronous() ? race.launch() : race.await();
+            return path.asynchronous() ? race : race.await();
         }
         if (current == null) {
             current = failover.first();

@@ -105,6 +105,11 @@ public final class CallMarks {
         return attempt == null ? AttemptMark.Binding.NONE : attempt.bind();
     }
 
+    /** Returns the mark of the latest attempt; null if it has none. */
+    public synchronized @Nullable AttemptMark latestAttempt() {
+        return attempt;
+    }
+
     /** Returns the name of a non-idempotent call within this one that may have been executed; null for none. */
     public synchronized @Nullable String executedInnerCall() {
         return attempt == null ? null : attempt.executed();

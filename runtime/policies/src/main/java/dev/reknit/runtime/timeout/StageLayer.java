@@ -59,6 +59,12 @@ final class StageLayer implements Layer {
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
         boolean isComplete = stage instanceof CompletableFuture<?> future && future.isDone();
+        if (!isComplete && failsIfLate() && deadline.leftNanos() == 0) {
+            // The method has blocked beyond the deadline. A timer would race with the start of its lazy work.
+            late = true;
+            timeUp(stage);
+            return CompletableFuture.failedFuture(policy.timedOut(run));
+        }
         if (!isComplete) {
             // A cancelled attempt of an intercepted (MicroProfile) method keeps its bulkhead permit until it ends.
             return new Timed(

@@ -65,7 +65,10 @@ class LeaseSchedulesTest {
                 return;
             }
             if (request == null && asks) {
-                request = lock.request(Long.MAX_VALUE, failure -> failure);
+                request = lock.request(Long.MAX_VALUE, failure -> failure, /* adapter= */ null);
+                if (lock.enqueue(request)) {
+                    lock.serveNext();
+                }
             } else if (request != null && !asks) {
                 request.end();
                 request = null;

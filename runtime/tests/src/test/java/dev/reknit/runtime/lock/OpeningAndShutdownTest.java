@@ -77,8 +77,11 @@ class OpeningAndShutdownTest {
 
         assertThatThrownBy(() -> registry.lock("a", null)).hasMessageContaining("LeaseRegistry.use");
         registry.use(new MemoryLeaseStore(SystemTime.INSTANCE));
-        assertThat(registry.lock("a", null).request(0, failure -> failure).isDone())
-                .isTrue();
+        NamedLock lock = registry.lock("a", null);
+        NamedLock.Request request = lock.request(0, failure -> failure, /* adapter= */ null);
+        lock.enqueue(request);
+        lock.serveNext();
+        assertThat(request.isDone()).isTrue();
     }
 
     @Test

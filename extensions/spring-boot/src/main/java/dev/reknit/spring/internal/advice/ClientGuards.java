@@ -1,9 +1,7 @@
 package dev.reknit.spring.internal.advice;
 
 import dev.reknit.runtime.Declared;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.MethodGuard;
-import dev.reknit.spring.SpringCode;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -81,21 +79,9 @@ public final class ClientGuards implements BeanPostProcessor {
                 if (Modifier.isAbstract(each.getModifiers())
                         && Declared.of(each, client).hasPolicies()) {
                     guards.putIfAbsent(each, GuardedInvocation.guard(client, each));
-                    warnOfPublisher(client, each);
                 }
             }
         }
         return guards;
-    }
-
-    private static void warnOfPublisher(Class<?> client, Method method) {
-        if (method.getReturnType().getName().startsWith("reactor.core.")
-                && GuardedInvocation.find(client, method).deferred() == null) {
-            Environment.system()
-                    .publish(SpringCode.SPRING_REACTOR_MISSING.with(
-                            client.getName(),
-                            method.getName(),
-                            method.getReturnType().getSimpleName()));
-        }
     }
 }

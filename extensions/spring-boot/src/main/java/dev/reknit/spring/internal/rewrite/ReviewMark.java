@@ -41,8 +41,8 @@ enum ReviewMark {
             "Return a Mono of a list, or add Reactor's timeout, retryWhen and onErrorResume."),
     REACTIVE_TYPE(
             "ReactiveType",
-            "With this result type, only the call is guarded, and no longer the subscription.",
-            "Return a Mono, a Flux or a CompletionStage."),
+            "Of these result types, only those of RxJava 3 can be guarded, and a stream only until its first element.",
+            "Otherwise return a Mono, a Flux or a CompletionStage."),
     FUTURE(
             "Future",
             "The failure of a plain Future was not seen, and now is retried, counted and given to the fallback.",

@@ -1,0 +1,105 @@
+package dev.reknit.runtime;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One subscription to a guarded lazy result. It receives the stage of its call before the first attempt, so it can
+ * notify its subscriber, and be cancelled, while an attempt still occupies the subscribing thread. Thread-safe.
+ *
+ * @param <T> the type of the method's results, each of which {@link #apply} turns into a {@link LazyStage}
+ * @hidden Internal; not part of the API.
+ */
+public abstract class LazyCall<T>
+        implements Function<T, CompletionStage<?>>, BiConsumer<@Nullable Object, @Nullable Throwable> {
+    protected final ReactiveResult<T> adapter;
+    private volatile @Nullable CompletableFuture<?> call;
+    private volatile boolean cancelled;
+
+    protected LazyCall(ReactiveResult<T> adapter) {
+        this.adapter = adapter;
+    }
+
+    /** Receives the value of the call, unless the subscriber has cancelled. */
+    protected abstract void succeeded(@Nullable Object value);
+
+    /** Receives the failure of the call, unless the subscriber has cancelled. */
+    protected abstract void failed(Throwable failure);
+
+    /** Returns the work that continues after a value, as {@link DeferredResult.Call#make(Function, Function)} says. */
+    protected @Nullable CompletableFuture<?> rest(Object value) {
+        return null;
+    }
+
+    /** Makes the call, unless the subscriber has cancelled. Call it once. */
+    public final void run(DeferredResult.Call<T> guarded) {
+        try {
+            if (!cancelled) {
+                var unused = guarded.make(this);
+            }
+        } catch (RuntimeException notSetUp) {
+            accept(null, notSetUp);
+        }
+    }
+
+    /** Returns the call of a guard whose attempts subscribe to a source, for {@link #run}. */
+    @SuppressWarnings("unchecked") // The stage is only read.
+    public static <T> DeferredResult.Call<T> of(Guard guard, T source) {
+        return work -> {
+            LazyCall<?> subscription = (LazyCall<?>) work;
+            Object stage = guard.callStage(/* key= */ null, new Source(subscription, source));
+            if (stage == source) { // The guard has no policies.
+                stage = work.apply(source);
+                subscription.follow((LazyStage) stage);
+                LazyStage.start(stage);
+            }
+            return (CompletableFuture<@Nullable Object>) Objects.requireNonNull(stage);
+        };
+    }
+
+    /** The body of a guard, which returns the same source for each attempt. */
+    record Source(LazyCall<?> subscription, Object source) implements Attempt {
+        @Override
+        public Object make() {
+            return source;
+        }
+    }
+
+    /** Receives the stage of the call. */
+    final void follow(CompletableFuture<?> stage) {
+        call = stage;
+        var unused = stage.whenComplete(this);
+        if (cancelled) {
+            stage.cancel(true);
+        }
+    }
+
+    @Override
+    public final void accept(@Nullable Object value, @Nullable Throwable failure) {
+        if (cancelled) {
+            return;
+        }
+        if (failure == null) {
+            succeeded(value);
+        } else {
+            failed(adapter.unwrap(failure));
+        }
+    }
+
+    /** Cancels the call. */
+    public void cancel() {
+        cancelled = true;
+        CompletableFuture<?> stage = call;
+        if (stage != null && !stage.isDone()) {
+            stage.cancel(true);
+        }
+    }
+
+    protected final boolean isCancelled() {
+        return cancelled;
+    }
+}

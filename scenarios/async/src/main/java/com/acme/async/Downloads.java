@@ -1,0 +1,45 @@
+package com.acme.async;
+
+import dev.reknit.Classify;
+import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
+import dev.reknit.Locked;
+import dev.reknit.Retry;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpClientResponse;
+import java.util.function.Supplier;
+
+/** Returns responses whose body has not been read. */
+@Idempotent
+final class Downloads {
+    @Retry(maxRetries = 1, jitter = 0)
+    @Fallback(fallbackMethod = "again")
+    @Classify(failIf = "isUnavailable")
+    Future<HttpClientResponse> fetch(Supplier<Future<HttpClientResponse>> request) {
+        return request.get();
+    }
+
+    @Locked("download")
+    Future<HttpClientResponse> fetchAlone(Supplier<Future<HttpClientResponse>> request) {
+        return request.get();
+    }
+
+    @Locked(value = "report", maxWait = 0)
+    Uni<String> reportOrSkip() {
+        return Uni.createFrom().item("report");
+    }
+
+    @Locked(value = "daily", minHold = 1_000)
+    Uni<String> reportOnce() {
+        return Uni.createFrom().item("report");
+    }
+
+    Future<HttpClientResponse> again(Supplier<Future<HttpClientResponse>> request) {
+        return request.get();
+    }
+
+    boolean isUnavailable(HttpClientResponse response) {
+        return response.statusCode() == 503;
+    }
+}
