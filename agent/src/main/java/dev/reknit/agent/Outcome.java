@@ -103,9 +103,7 @@ final class Outcome {
     }
 
     private static boolean isAlwaysLogged(@Nullable WeaveCode code) {
-        return code == WeaveCode.IDEMPOTENCY_UNDECLARED
-                || code == WeaveCode.HTTP_CLASSIFIER_MISSING
-                || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
+        return code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
                 || code == WeaveCode.REST_CLIENT_UNGUARDED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
@@ -122,8 +120,7 @@ final class Outcome {
 
     /** Selects one warning for each member. The weaver warns of every method of a pool, which may have hundreds. */
     private boolean isFirstDeferral(Problem problem) {
-        return (problem.code() == WeaveCode.METHOD_DEFERS_WORK
-                        || problem.code() == WeaveCode.METHOD_RETURNS_UNFINISHED_CALL)
+        return problem.code() == WeaveCode.METHOD_DEFERS_WORK
                 && reportedDeferrals.add(List.of(problem.className(), problem.member(), problem.attribute()));
     }
 

@@ -9,25 +9,6 @@ import dev.reknit.runtime.event.Severity;
 
 /** The codes of the events that the Spring Boot integration publishes. */
 public enum SpringCode implements Condition {
-    SPRING_BEANS_NOT_WOVEN("weave", WARN, "beans are not woven, their annotations have no effect", "beans fix", ""),
-    SPRING_REACTOR_MISSING(
-            "weave",
-            WARN,
-            "reactive result of a client is not guarded",
-            "class method resultType",
-            "add the dependency dev.reknit:reknit-reactor"),
-    SPRING_TRANSACTION_SHARED(
-            "weave",
-            WARN,
-            "attempts woven by AspectJ share one transaction",
-            "class method",
-            "put the policies on the caller, or set reknit.transactions = around"),
-    SPRING_ASYNC_NOT_BLOCKING(
-            "weave",
-            WARN,
-            "@Async method woven by AspectJ is guarded as non-blocking",
-            "class method",
-            "put the policies on a blocking method that it calls, or weave with Reknit's plugin or agent"),
     SPRING_CALLER_TRANSACTION_FAILED(
             "retry",
             WARN,
@@ -97,13 +78,7 @@ public enum SpringCode implements Condition {
             WARN,
             "Feign clients have a circuit breaker without settings, which wraps their exceptions and counts even a 404",
             "",
-            "set spring.cloud.openfeign.circuitbreaker.enabled to false, or configure it under reknit.cloud"),
-    SPRING_RETRY_BODY_UNVERIFIED(
-            "config",
-            WARN,
-            "retry sent with a body from a WebClient filter that may differ from the earlier one",
-            "server",
-            "let the filter supply a body that can be read twice, then add :body to reknit.http.renewed-headers");
+            "set spring.cloud.openfeign.circuitbreaker.enabled to false, or configure it under reknit.cloud");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

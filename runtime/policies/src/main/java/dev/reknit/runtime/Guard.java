@@ -10,7 +10,6 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
 import java.lang.StackWalker.Option;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that succeeds at once allocates nothing but its lambda. Immutable and thread-safe.
  */
 public final class Guard {
-    /** The only method of {@link Attempt}. */
-    static final Method MAKE = Attempt.class.getMethods()[0];
-
     /** The gate of blocking calls. */
     private final Gate calls;
 
@@ -246,11 +242,6 @@ public final class Guard {
         }
     }
 
-    /** Returns the lambda that the application wrote for a body. */
-    static Object written(Object body) {
-        return body instanceof OfAction<?> wrapper ? wrapper.action : body;
-    }
-
     /**
      * Calls an asynchronous body, and guards it until its stage completes. An exception of the body fails the returned
      * stage.
@@ -263,9 +254,13 @@ public final class Guard {
     @SuppressWarnings({"unchecked", "NullAway"}) // The result is null only if the body returned null.
     public <T extends @Nullable Object> CompletionStage<T> stage(
             @Nullable Object key, Body<? extends CompletionStage<T>, ?> body) {
+        return (CompletionStage<T>) callStage(key, body);
+    }
+
+    @Nullable
+    Object callStage(@Nullable Object key, Attempt body) {
         try {
-            return (CompletionStage<T>)
-                    SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
+            return SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
         } catch (Throwable unguarded) {
             // Like a woven method without a plan, the guard passes the exception on.
             throw Gate.undeclared(unguarded);

@@ -14,7 +14,6 @@ import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.UnreachedDurations;
-import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.ResilientParts;
@@ -91,6 +90,19 @@ final class PlanBuilder {
 
     private static boolean isStep(Guarded method) {
         return method.mentions("Step") && method.annotation(Step.class) != null;
+    }
+
+    /** Returns whether a policy of a method is a part of {@link Resilient}. */
+    static boolean isResilient(Guarded method) {
+        if (method.mentions(MetaAnnotations.RESILIENT)) {
+            for (Class<? extends Annotation> each : ResilientPolicies.PARTS) {
+                Annotation part = method.annotation(each);
+                if (part != null && new Explicit(method, part).get().contains(ResilientParts.MARKER)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns whether {@link Configured} may select a named configuration, which has to be checked even if empty. */
@@ -269,17 +281,19 @@ final class PlanBuilder {
     private Classification classification() {
         Retry retryWithAnswers =
                 effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
-        if (retryWithAnswers == null && !mayHave("Classify") && !mayHave("Idempotent")) {
-            return Classification.DEFAULT;
-        }
-        Classify classify = qualifier(Classify.class);
+        Classify classify = mayHave("Classify") ? qualifier(Classify.class) : null;
+        Idempotent idempotent = mayHave("Idempotent") ? qualifier(Idempotent.class) : null;
         Classification classification =
-                Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers, limitsRetryAfter());
+                Classification.of(method, classify, idempotent, retryWithAnswers, limitsRetryAfter());
         if (classify != null) {
             effective.put("Classify", classify);
         }
-        // The woven rollback examines results only if the code has @Classify.
-        if (method.annotation(Classify.class) == null
+        // The woven rollback knows only the classifiers of the code.
+        if (classify != null
+                && method.annotation(Classify.class) == null
+                && (classify.value().length > 0
+                        || !classify.failIf().isEmpty()
+                        || !classify.retryIf().isEmpty())
                 && classification.inspectsResults()
                 && (method.annotation(Checkpointed.class) != null || method.annotation(Atomic.class) != null)) {
             throw new IllegalArgumentException(method.site() + " would not be rolled back after a result that only the"
@@ -340,8 +354,8 @@ final class PlanBuilder {
     // ---- reports of policies without effect
 
     /**
-     * Reports a policy that was woven but whose annotation a tool has removed from the class. Throws if
-     * {@link BackedUp} is present, but its module is not.
+     * Throws if a policy was woven but a tool has removed its annotation from the class, or if {@link BackedUp} is
+     * present but its module is not.
      */
     private void checkWovenAnnotations(List<PolicyFactory<?>> factories) {
         List<String> found = annotatedPolicies(factories);
@@ -355,12 +369,10 @@ final class PlanBuilder {
         }
         if (!missing.isEmpty() || (found.isEmpty() && method.isWoven() && !declaresIdempotency())) {
             String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
-            environment.publish(new Event.PlanFailed(
-                    method.site(),
-                    new IllegalStateException(
-                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
-                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
-                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
+            throw new IllegalStateException(
+                    what + " was woven around the method, but a shrinker or obfuscator has removed the"
+                            + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
+                            + " RuntimeVisibleAnnotations,AnnotationDefault)");
         }
     }
 

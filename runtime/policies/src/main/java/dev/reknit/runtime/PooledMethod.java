@@ -10,6 +10,8 @@ import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -54,19 +56,15 @@ public final class PooledMethod implements Guarded {
     private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> member) {
-            try {
-                Method implementation =
-                        GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
-                Idempotent declared = MetaAnnotations.by(implementation, Idempotent.class);
-                declared = declared != null
-                        ? declared
-                        : MetaAnnotations.by(implementation.getDeclaringClass(), Idempotent.class);
-                return declared != null
-                        && !declared.value()
-                        && !implementation.getDeclaringClass().isInterface();
-            } catch (NoSuchMethodException | LinkageError unknown) {
+            Method implementation = implementationIn(member);
+            if (implementation == null || implementation.getDeclaringClass().isInterface()) {
                 return false;
             }
+            Idempotent declared = MetaAnnotations.by(implementation, Idempotent.class);
+            declared = declared != null
+                    ? declared
+                    : MetaAnnotations.by(implementation.getDeclaringClass(), Idempotent.class);
+            return declared != null && !declared.value();
         }
     };
 
@@ -82,7 +80,7 @@ public final class PooledMethod implements Guarded {
     PooledMethod(GuardedField field, Method method, Environment environment) {
         this.field = field;
         this.method = method;
-        this.deferred = DeferredResults.of(method);
+        this.deferred = DeferredResults.required(method, /* owner= */ null);
         Classification classification = Classification.of(
                 this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
         this.way = Way.ofPool(this, environment, new Plan(List.of(new PoolPolicy()), classification));
@@ -149,6 +147,31 @@ public final class PooledMethod implements Guarded {
         return nonIdempotent.get(member);
     }
 
+    /** Returns whether a guarded method is the one that the pool calls in a member, and so is a whole attempt. */
+    boolean isImplementedBy(Class<?> member, Method guarded) {
+        if (Proxy.isProxyClass(member)) {
+            return guarded.equals(method); // The proxy applies the annotations of the interface.
+        }
+        Method implementation = implementationIn(member);
+        if (implementation == null || !implementation.isBridge()) {
+            return guarded.equals(implementation);
+        }
+        // A bridge does not name its target, which is certain only if the class has no other method with that name.
+        return List.of(guarded)
+                .equals(Arrays.stream(implementation.getDeclaringClass().getDeclaredMethods())
+                        .filter(each -> !each.isBridge() && each.getName().equals(method.getName()))
+                        .toList());
+    }
+
+    /** Returns the implementation of the method in the class of a member; null if it cannot be read. */
+    private @Nullable Method implementationIn(Class<?> member) {
+        try {
+            return GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
+        } catch (NoSuchMethodException | LinkageError unknown) {
+            return null;
+        }
+    }
+
     /** Returns the classification settings. */
     public Classification classification() {
         return way.plan().classification();
@@ -176,13 +199,13 @@ public final class PooledMethod implements Guarded {
             }
 
             @Override
-            @SuppressWarnings("unchecked") // DeferredCall checks the type.
+            @SuppressWarnings("unchecked") // AttemptStages checks the type.
             public CompletableFuture<@Nullable Object> make(
                     Function<? super T, ? extends CompletionStage<?>> work,
                     Function<Object, @Nullable CompletableFuture<?>> rest) {
                 Call call = calls.get();
                 return new DeferredCall(way, adapter, call.self(), call.arguments(), call)
-                        .make(result -> work.apply((T) result), rest);
+                        .make((Function<Object, ? extends CompletionStage<?>>) work, rest);
             }
         });
     }
@@ -278,11 +301,6 @@ public final class PooledMethod implements Guarded {
     @Override
     public Set<String> leftToOverrides(@Nullable Class<?> type) {
         return Set.of();
-    }
-
-    @Override
-    public boolean hasBody() {
-        return false;
     }
 
     @Override

@@ -25,10 +25,11 @@
  *       {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
  *       {@code CallMemory}, {@code Pause}, {@code StandInScope}, {@code OpenResults}, {@code Suppressed}.
  *   <li>Classifying outcomes: {@code Classification}, {@code FailureMatcher}, {@code Causes}, {@code OutcomePredicate},
- *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code UndeclaredCall}.
+ *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code HttpOutcomes}.
  *   <li>Asynchronous results: {@code AttemptStages}, {@code Stages},
  *       {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
+ *       {@code ReactiveResult}, {@code LazyCall}, {@code LazyStage}, {@code GuardedStream},
  *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
  *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code CapturedContext}.
  *   <li>Events, traces and management: {@code AttemptEvents}, {@code EventDelivery},

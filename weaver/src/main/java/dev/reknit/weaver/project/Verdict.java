@@ -19,7 +19,6 @@ final class Verdict {
             WeaveCode.WRITE_NOT_COVERED,
             WeaveCode.NESTED_CALL_NOT_ATOMIC,
             WeaveCode.STATE_WRITTEN_CONCURRENTLY,
-            WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
             WeaveCode.REST_CLIENT_UNGUARDED,
             WeaveCode.STATE_MODULE_UNWOVEN,
@@ -38,8 +37,7 @@ final class Verdict {
             WeaveCode.STATE_HAS_POOL_INSTANCES,
             WeaveCode.STATE_LAZY_EVALUATED,
             WeaveCode.STATE_READ_RESOLVE_IGNORED,
-            WeaveCode.METHOD_TOO_LONG,
-            WeaveCode.METHOD_RETURNS_UNFINISHED_CALL);
+            WeaveCode.METHOD_TOO_LONG);
 
     private final WovenProject project;
     private final WeaveOptions options;

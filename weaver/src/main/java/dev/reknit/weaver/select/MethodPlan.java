@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param applied the annotations that take effect, outermost policy first
  * @param deferred whether its result is lazy, such as a publisher, and is guarded when it runs
- * @param readsOnce whether an argument can be read only once, and must be prepared for a retry
+ * @param readsOnce whether the position of an argument must be recorded for a retry
  * @param lockFree the alternates of an atomic method that need none of its locks
  */
 public record MethodPlan(
@@ -30,12 +30,12 @@ public record MethodPlan(
     }
 
     /**
-     * Returns whether the method is declared not idempotent. Enclosing retries are informed of this when the method
-     * starts.
+     * Returns whether the method, or one that it implements, is declared not idempotent. Enclosing retries are informed
+     * of this when the method starts.
      */
     boolean forbidsRepeats() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
-        if (declared == null || declared.source() != Applied.Source.METHOD) {
+        if (declared == null || declared.isOfType()) {
             return false;
         }
         // A value of the wrong type keeps the method in the plan, where it is reported.
@@ -85,6 +85,13 @@ public record MethodPlan(
         return Math.min(slots, Way.SLOTS);
     }
 
+    /** Returns whether the code asks for a policy, rather than only rules, which select methods by pattern. */
+    public boolean isAnnotated() {
+        return applied.stream()
+                .anyMatch(each ->
+                        each.source() != Applied.Source.RULE && each.guard().tier() != PolicyAnnotation.Tier.QUALIFIER);
+    }
+
     /**
      * Returns whether a call may have to mark the enclosing calls, so that they do not repeat it. Unlike
      * {@link #forbidsRepeats}, this includes the class's {@code @Idempotent(false)}, and a classifier, which decides
@@ -122,8 +129,36 @@ public record MethodPlan(
 
     /** Returns whether the admissions get the result, so that the runtime can classify it. */
     public boolean classifiesResults() {
+        // The default classifier of @Resilient inspects only objects.
         return applied(PolicyAnnotation.CLASSIFY) != null
-                && !method.descriptor().endsWith(")V");
+                ? !method.descriptor().endsWith(")V")
+                : method.descriptor().endsWith(";") && isResilient();
+    }
+
+    /** Returns whether a policy is a part of {@code @Resilient}, which classifies HTTP by default. */
+    boolean isResilient() {
+        for (Applied each : applied) {
+            if (each.values().written().presets() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the outermost policy that may execute the method more than once; null if there is none. */
+    @Nullable
+    Applied repeatingPolicy() {
+        for (Applied each : applied) {
+            boolean repeats = switch (each.guard()) {
+                case RETRY -> each.values().number("maxRetries") != 0;
+                case HEDGE, REDUNDANT -> true;
+                default -> false;
+            };
+            if (repeats) {
+                return each;
+            }
+        }
+        return null;
     }
 
     /** Whether attempts run on another thread, which requires a separate method for the body. */

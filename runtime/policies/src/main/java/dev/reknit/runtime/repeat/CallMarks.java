@@ -59,6 +59,11 @@ public final class CallMarks {
         return new CallMarks(name, inherited, /* isCounted= */ false, UNMARKED);
     }
 
+    /** Returns whether the call was made within an attempt that has a mark. */
+    public boolean isNested() {
+        return !enclosing.isRoot();
+    }
+
     /** Discards the mark of the first attempt, because that attempt never ran. */
     public synchronized void discardAttempt() {
         endAttempts();
@@ -98,6 +103,11 @@ public final class CallMarks {
     /** Binds the mark of the latest attempt to the current thread again. */
     public synchronized AttemptMark.Binding continueAttempt() {
         return attempt == null ? AttemptMark.Binding.NONE : attempt.bind();
+    }
+
+    /** Returns the mark of the latest attempt; null if it has none. */
+    public synchronized @Nullable AttemptMark latestAttempt() {
+        return attempt;
     }
 
     /** Returns the name of a non-idempotent call within this one that may have been executed; null for none. */

@@ -16,6 +16,7 @@ final class ClassifyCases {
     static class Methods {
         @Retry(retryOn = IOException.class)
         @Classify(value = HttpFailures.class, failIf = "isOutage", causes = true)
+        @Idempotent
         void right() {}
 
         @Classify(value = Classifier.class, failIf = "isOutage", retryIf = "missing", maxRetryAfter = -1)
@@ -29,7 +30,7 @@ final class ClassifyCases {
 
         @Classify(maxRetryAfterUnit = ChronoUnit.SECONDS)
         @Expect(
-                "warning: @Classify.maxRetryAfterUnit = SECONDS: is the unit of the default maxRetryAfter = 60000; write maxRetryAfter as well")
+                "error: @Classify.maxRetryAfterUnit = SECONDS: is the unit of the default maxRetryAfter = 60000; write maxRetryAfter as well")
         void unitAlone() {}
 
         @Hedge
