@@ -114,8 +114,9 @@ public @interface Checkpointed {
     int every() default 0;
 
     /**
-     * On a class: the time between checkpoints of a changed object, in {@link #intervalUnit()}; 0 disables this
-     * trigger. {@link #AUTO} derives it from the measured cost of a checkpoint and the failure rate.
+     * On a class: the time between checkpoints of a changed object, in {@link #intervalUnit()}. With 0, a change
+     * that is not {@linkplain Journaled journaled} is saved after two seconds, or after up to a minute if the object is
+     * costly to save. {@link #AUTO} derives the time from the measured cost of a checkpoint and the failure rate.
      */
     @InUnit("intervalUnit")
     long interval() default 0;

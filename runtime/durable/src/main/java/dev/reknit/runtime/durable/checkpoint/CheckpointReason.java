@@ -13,8 +13,8 @@ public enum CheckpointReason {
     EVENT,
     /** The application or an operator has requested a checkpoint. */
     ASKED,
-    /** The object has been idle for a while, and may be abandoned. */
-    LEFT_ALONE,
+    /** The object has changes that the journal lacks, and no interval. */
+    UNSAVED,
     /** The application releases the object. */
     RELEASED,
     /** The store is about to be closed. */

@@ -432,9 +432,7 @@ final class CheckpointTask implements ObjectTask {
                         + " java.util.concurrent",
                 busy);
         object.measures().failed(/* unwritten= */ 0);
-        if (reason != CheckpointReason.LEFT_ALONE) { // The object was not idle after all; the pin tries again.
-            store.failed(object, failure);
-        }
+        store.failed(object, failure);
         throw failure;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ensures that the changes of one durable object are written to checkpoints. Every change is reported here, and every
  * checkpoint is requested here: by the {@link Triggers} (number of calls, interval, size of the journal), by the
- * {@link UnsavedPin} (an idle object with unlogged changes), or by the layers above. A {@link CheckpointTask} writes
+ * {@link UnsavedPin} (unlogged changes), or by the layers above. A {@link CheckpointTask} writes
  * it.
  *
  * <p>While the object has changes that the store lacks, the pin or a trigger keeps it reachable. The pin also does so
@@ -138,8 +138,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     @Override
     public void checkpointNeeded() {
-        // As for an idle object, the changes only have to be saved, so a journal record may replace the file.
-        var unused = request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false);
+        // The changes only have to be saved, so a journal record may replace the file.
+        var unused = request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false);
     }
 
     /**

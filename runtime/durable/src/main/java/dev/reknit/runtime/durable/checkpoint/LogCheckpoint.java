@@ -29,7 +29,7 @@ final class LogCheckpoint {
     static boolean replacesFile(CallJournal journal, CheckpointReason reason, boolean evenIfUnchanged) {
         ObjectContext object = journal.object();
         boolean isFileOptional = switch (reason) {
-            case LOG_SIZE, LEFT_ALONE, RELEASED, SHUTDOWN -> true;
+            case LOG_SIZE, UNSAVED, RELEASED, SHUTDOWN -> true;
             case EVERY, INTERVAL, EVENT, ASKED -> object.isObtainedByKey();
         };
         return isFileOptional

@@ -18,10 +18,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an object reachable while it has changes that are in neither the journal nor a checkpoint, so that the garbage
- * collector cannot lose them. An abandoned object receives no calls. Therefore an object that has been idle for some
- * seconds is saved and unpinned, while an object in use stays pinned. An object with a checkpoint interval is left to
- * the {@link Triggers}.
+ * Saves the changes of an object that are in neither the journal nor a checkpoint, a short time after the first of them,
+ * and keeps the object reachable until then, so that the garbage collector cannot lose them. Further calls do not
+ * postpone the save. An object with a checkpoint interval is left to the {@link Triggers}.
  *
  * <p>The object is also pinned while it <i>may</i> have such changes: from the time a caller obtains an untracked part,
  * such as an array, which is then {@linkplain WatchList watched}, until that part has been compared. Thread-safe.
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #changed} or {@link #partWatched} pins the object, and starts the timer.
  *   <li>{@link #onTimer} compares the watched parts, if {@link #comparisonsLeft} is above 0.
  *   <li>{@link #unpinOrSave} unpins the object if no comparison and no unlogged change is left. If there are such
- *       changes and the object was idle throughout the delay, it requests a checkpoint. Otherwise the timer restarts.
+ *       changes, it requests a checkpoint. Otherwise the timer restarts.
  *   <li>{@link #saved} follows a checkpoint, whoever requested it. It unpins the object, unless comparisons are left or
  *       there are new changes.
  * </ol>
@@ -41,14 +40,17 @@ import org.jspecify.annotations.Nullable;
  * store's checkpoint writer.
  */
 final class UnsavedPin {
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The delay after an attempt to save that has left the object pinned: it has failed, or changes have followed. */
-    private static final long NEXT_ATTEMPT_NANOS = 2 * IDLE_NANOS;
+    /** The delay after a failed save. */
+    private static final long RETRY_NANOS = 2 * MIN_DELAY_NANOS;
 
-    private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The timer's delay is at least this multiple of the duration of the last checkpoint or comparison. */
+    /**
+     * The timer's delay is this multiple of the time for which the last checkpoint or comparison has held up the calls.
+     * The time to write a file does not count, since one stall of the disk would then postpone the next save.
+     */
     private static final long COST_FACTOR = 50;
 
     /** The longest wait of {@link #saveNow} for each of its steps. */
@@ -66,7 +68,7 @@ final class UnsavedPin {
 
     /**
      * The only strong reference here: the object between {@link #pin} and {@link #unpin}. Calls read this and the next
-     * three fields without the monitor.
+     * field without the monitor.
      */
     private volatile @Nullable Object pinned;
 
@@ -79,21 +81,8 @@ final class UnsavedPin {
     /** The duration of the last comparison; see {@link #COST_FACTOR}. */
     private volatile long comparisonNanos;
 
-    /**
-     * Whether {@link #pinWatched} has pinned the object, and no change has been reported since. The first change then
-     * still has to call {@link #pinChanged}.
-     */
-    private volatile boolean isPinnedOnlyForWatch;
-
     @GuardedBy("this")
     private @Nullable Cancellable timer;
-
-    /**
-     * The count of changes when the timer was started, or when the first change was reported if that came later. The
-     * object is idle if the count is still the same when the timer fires.
-     */
-    @GuardedBy("this")
-    private long changesAtTimerStart;
 
     @GuardedBy("this")
     private boolean closed;
@@ -108,19 +97,9 @@ final class UnsavedPin {
 
     /** Pins the object because it has a change that is not in the journal. Does not block. */
     void changed() {
-        if (pinned == null || isPinnedOnlyForWatch) {
-            pinChanged();
+        if (pinned == null) {
+            pin();
         }
-    }
-
-    /**
-     * Pins the object for a change. The idle period starts after this change, so a write to a part that was just
-     * obtained does not make the object count as busy.
-     */
-    private synchronized void pinChanged() {
-        isPinnedOnlyForWatch = false;
-        changesAtTimerStart = object.measures().changes();
-        pin();
     }
 
     /** Pins the object until the watched parts were compared. Neither blocks nor throws. */
@@ -136,7 +115,6 @@ final class UnsavedPin {
 
     private synchronized void pinWatched() {
         comparisonsLeft = COMPARISONS;
-        isPinnedOnlyForWatch |= pinned == null;
         pin();
     }
 
@@ -144,7 +122,7 @@ final class UnsavedPin {
         pinned = closed ? null : object.object();
         if (pinned != null) {
             object.store().pins().put(object, this);
-            scheduleIfDue(IDLE_NANOS);
+            scheduleIfDue(MIN_DELAY_NANOS);
         }
     }
 
@@ -157,8 +135,7 @@ final class UnsavedPin {
             return;
         }
         CheckpointStatus.Written last = object.measures().last();
-        long costBasedNanos = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.tookNanos());
-        changesAtTimerStart = object.measures().changes();
+        long costBasedNanos = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.pauseNanos());
         timer = Daemons.schedule(
                 object.store().environment().scheduler(),
                 Math.min(MAX_DELAY_NANOS, Math.max(minNanos, costBasedNanos)),
@@ -166,18 +143,16 @@ final class UnsavedPin {
     }
 
     private void onTimer() {
-        boolean idle;
         boolean compares;
         synchronized (this) {
             timer = null;
-            idle = changesAtTimerStart == object.measures().changes();
             compares = comparisonsLeft > 0;
             comparisonsLeft = Math.max(0, comparisonsLeft - 1);
         }
         if (compares) {
-            var unused = compare().whenComplete((done, failure) -> unpinOrSave(idle));
+            var unused = compare().whenComplete((done, failure) -> unpinOrSave());
         } else {
-            unpinOrSave(idle);
+            unpinOrSave();
         }
     }
 
@@ -225,17 +200,17 @@ final class UnsavedPin {
         return true;
     }
 
-    private void unpinOrSave(boolean idle) {
+    private void unpinOrSave() {
         synchronized (this) {
             unpinUnless(this::hasUnlogged); // A journaled call may have committed the changes.
-            boolean needsCheckpoint = pinned != null && idle && hasUnlogged() && !hasInterval();
+            boolean needsCheckpoint = pinned != null && hasUnlogged() && !hasInterval();
             if (!needsCheckpoint) {
-                scheduleIfDue(IDLE_NANOS);
+                scheduleIfDue(MIN_DELAY_NANOS);
                 return;
             }
         }
-        var unused = requests.request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false)
-                .whenComplete((done, failure) -> afterCheckpointAttempt());
+        var unused = requests.request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false)
+                .whenComplete((done, failure) -> afterCheckpointAttempt(failure != null));
     }
 
     private boolean hasUnlogged() {
@@ -248,9 +223,9 @@ final class UnsavedPin {
     }
 
     /** Updates the pin after a checkpoint was written, or its failure was reported. */
-    private synchronized void afterCheckpointAttempt() {
+    private synchronized void afterCheckpointAttempt(boolean hasFailed) {
         saved();
-        scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : NEXT_ATTEMPT_NANOS);
+        scheduleIfDue(hasFailed && comparisonsLeft == 0 ? RETRY_NANOS : MIN_DELAY_NANOS);
     }
 
     // ---- unpinning
@@ -290,7 +265,7 @@ final class UnsavedPin {
                 if (hadComparisons) { // One comparison now replaces the scheduled ones.
                     await(compare());
                 }
-                await(requests.request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false));
+                await(requests.request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false));
                 // Also wait for the task that follows a checkpoint, because that task keeps the object reachable too.
                 await(object.store().writer().submit(() -> {}));
             } catch (ExecutionException | TimeoutException unsaved) {

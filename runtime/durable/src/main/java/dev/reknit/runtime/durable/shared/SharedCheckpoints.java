@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a requested checkpoint of a {@link SharedObject} is written, and writes it under the object's row
  * lock. Thread-safe.
  *
- * <p>Each call on a shared object commits its own changes to the journal. So an object that is idle, released or shut
- * down needs no checkpoint file, and only has to {@linkplain #saveOutsideChanges save the changes} that were made
+ * <p>Each call on a shared object commits its own changes to the journal. So a request of the pin, a release or a
+ * shutdown needs no checkpoint file, and only has to {@linkplain #saveOutsideChanges save the changes} that were made
  * outside of calls. A request for any other reason leads to {@link #writeFile}, unless it is needless or postponed.
  */
 final class SharedCheckpoints {
@@ -95,7 +95,7 @@ final class SharedCheckpoints {
     private void checkpoint(CheckpointReason reason, boolean evenIfUnchanged, long limitNanos) {
         DurableObject durable = copy.durable();
         switch (reason) {
-            case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges(task -> shared.lockedWithin(limitNanos, task));
+            case UNSAVED, RELEASED, SHUTDOWN -> saveOutsideChanges(task -> shared.lockedWithin(limitNanos, task));
             default -> {
                 if (evenIfUnchanged
                         || reason == CheckpointReason.LOG_SIZE

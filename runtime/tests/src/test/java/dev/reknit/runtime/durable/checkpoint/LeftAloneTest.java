@@ -41,10 +41,6 @@ class LeftAloneTest {
     /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
-    /** The call counts as a change, so the object is not idle during the first two seconds. */
-    private static final Set<Change> BY_CALLS =
-            Set.of(Change.RETURNED, Change.GIVEN, Change.OF_GUARDED_CALL, Change.OF_ATOMIC_CALL);
-
     private final SimulatedDisk disk = new SimulatedDisk();
     private final VirtualTime time = VirtualTime.manual();
 
@@ -190,7 +186,7 @@ class LeftAloneTest {
         Checkpoints.checkpoint(roster);
         pass(1, storeOf(roster));
         String right = change.on(roster);
-        pass(BY_CALLS.contains(change) ? 4 : 2, storeOf(roster));
+        pass(2, storeOf(roster));
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World ignored = world()) {
             assertThat(new Roster().state()).isEqualTo(right);
