@@ -2,9 +2,7 @@ package dev.reknit;
 
 /** How the {@link Journaled} calls of a durable class are logged. */
 public enum JournalMode {
-    /**
-     * {@link #EFFECTS}, unless the class depends on replay. The weaver then chooses {@link #CALLS} and reports why.
-     */
+    /** {@link #EFFECTS}, unless the object is replicated or redundant, or its superclass logs calls. */
     AUTO,
 
     /** Each call logs its changes in a redo record. Its body runs once; recovery applies the record. */

@@ -24,7 +24,7 @@ class FieldRolesTest {
             "generated fields", "ClassRewriter MarkMembers Members",
             "a named library keeps its data in transient fields", "LibraryWeaver",
             "the choice of classes to weave", "Application LibraryClasses UnwovenClasses",
-            "initializers and replay also serve ephemeral fields", "TransientInitializers TransientFills");
+            "initializers also serve ephemeral fields", "TransientInitializers");
 
     @Test
     void transientModifier_isTestedNowhereElse() {

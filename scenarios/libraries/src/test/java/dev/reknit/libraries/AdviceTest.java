@@ -108,7 +108,7 @@ class AdviceTest {
             new Case(
                     "Buffered",
                     COUNT + "java.nio.ByteBuffer bytes;",
-                    "WARNING|logs calls|(bytes)|give them values that can be saved",
+                    "WARNING|Buffered.bytes|keep its data in supported types",
                     "final byte[] bytes = {0}; Object show() { return bytes[0]; } @Journaled void step() { java.nio.ByteBuffer.wrap(bytes).put((byte) (bytes[0] + 1)); }",
                     "2"),
             new Case(
@@ -128,12 +128,11 @@ class AdviceTest {
                             + " final List<Piece> pieces = new ArrayList<>(); Object show() { return pieces; } @Journaled void step() { pieces.add(new Piece(\"ann\")); }",
                     "[null, ann]"),
             new Case(
-                    "Filled",
-                    "final transient List<Integer> index = new ArrayList<>(); int n; Object show() { return index; } @Journaled void step() { index.add(n++); }",
-                    "WARNING|logs calls|rebuild them in an @AfterRecovery method",
-                    "final transient List<Integer> index = new ArrayList<>(); int n; Object show() { return index; } @Journaled void step() { index.add(n++); }"
-                            + " @AfterRecovery private void rebuild() { index.clear(); for (int i = 0; i < n; i++) { index.add(i); } }",
-                    "[0, 1]"),
+                    "Coded",
+                    RULE + "final Rule rule = () -> 2;",
+                    "ERROR|Coded.rule is set to a lambda|use an object of a named class",
+                    RULE + "record Two() implements Rule { public int add() { return 2; } } final Rule rule = new Two();",
+                    "4"),
             new Case(
                     "Formed",
                     FORMED,

@@ -59,13 +59,13 @@ final class CodingMistakes {
                     of(
                             "SecureLazy",
                             durable(LAZY),
-                            "WARNING|logs calls|make them @Ephemeral",
+                            "WARNING|cannot be saved|.random @Ephemeral",
                             "2",
                             durable("@Ephemeral " + LAZY)),
                     of(
                             "SecurePart",
                             durable(PART.formatted("")),
-                            "WARNING|logs calls|make them @Ephemeral",
+                            "WARNING|cannot be saved|.random @Ephemeral",
                             "2",
                             durable(PART.formatted("@Ephemeral"))),
                     of(
@@ -416,22 +416,11 @@ final class CodingMistakes {
                     of(
                             "Scratch",
                             durable(STEP + "java.nio.ByteBuffer buffer;"),
-                            "WARNING|make them @Ephemeral if they hold no data",
+                            "WARNING|if it holds no data, make Self.buffer @Ephemeral",
                             "2",
                             durable(
                                     STEP
                                             + "@Ephemeral final java.nio.ByteBuffer buffer = java.nio.ByteBuffer.allocate(1);")),
-                    of(
-                            "Filled",
-                            durable(
-                                    COUNT
-                                            + "final transient List<Integer> recent = new ArrayList<>(); @Journaled void step() { recent.add(n++); }"),
-                            "WARNING|set journal = EFFECTS if they may be lost",
-                            "2",
-                            durable(
-                                    "journal = JournalMode.EFFECTS",
-                                    COUNT
-                                            + "@Ephemeral final transient List<Integer> recent = new ArrayList<>(); @Journaled void step() { recent.add(n++); }")),
                     of(
                             "Callback",
                             durable(STEP + "Runnable task;"),

@@ -1,6 +1,7 @@
 package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
@@ -42,11 +43,15 @@ class JdkDataTest {
                 Files.copy(each, store.resolve(each.getFileName().toString()));
             }
         }
-        Project program = new Project(way, folder)
-                .module(Files.readString(Path.of("src/test/resources/programs/replayed/Replayed.java")));
+        String source = Files.readString(Path.of("src/test/resources/programs/replayed/Replayed.java"));
+        Project unchanged = new Project(way, folder).module(source);
+        assertThatThrownBy(() -> unchanged.runDespiteErrors("com.acme.Replayed"))
+                .hasMessageContainingAll("StateRecoveryException", "Mixed.last", "journal = JournalMode.CALLS");
 
-        assertThat(program.problems())
-                .allSatisfy(each -> assertThat(each).contains("WARNING", "Replayed$Mixed", "logs calls"));
+        Project program = new Project(way, folder)
+                .module(source.replace(
+                        "@Checkpointed\n    static", "@Checkpointed(journal = JournalMode.CALLS)\n    static"));
+        assertThat(program.problems()).isEmpty();
         assertThat(program.runDespiteErrors("com.acme.Replayed"))
                 .containsExactly("recovered 2 [a, b] {class java.lang.String=2} true", "mixed 2 b");
         assertThat(program.runDespiteErrors("com.acme.Replayed"))
@@ -58,7 +63,7 @@ class JdkDataTest {
     @ParameterizedTest
     @EnumSource
     @SlowExcept(1)
-    void secureRandomThatIsNullBetweenCalls_worksByReplay_whereverItIsReset(Way way) throws Exception {
+    void secureRandomThatIsNullBetweenCalls_failsNoBuild_whereverItIsReset(Way way) throws Exception {
         Project project = new Project(way, folder).unverified().module("""
                 package com.acme;
                 @Checkpointed

@@ -62,12 +62,12 @@ class LibraryStateTest {
     }
 
     @Test
-    void typesAndMethodsThatCannotWork_failTheBuildWithTheRemedy() throws Exception {
+    void typesThatCannotWork_failTheBuildWithTheRemedy() throws Exception {
         List<String> problems = new Program(Program.Way.BUILD, folder, "rejected", "dependency").problems();
         List<String> errors =
                 problems.stream().filter(each -> each.startsWith("ERROR")).toList();
 
-        assertThat(errors).hasSize(7);
+        assertThat(errors).hasSize(3);
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("org.shelves.Observed", "transient fields"));
         assertThat(problems)
                 .filteredOn(each -> each.contains("com.acme.model.Address"))
@@ -78,12 +78,5 @@ class LibraryStateTest {
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("Cached.prices", "is a cache", "@Ephemeral"));
         assertThat(errors)
                 .anySatisfy(each -> assertThat(each).contains("Threads.workers", "java.lang.Thread", "@Ephemeral"));
-        assertThat(errors)
-                .anySatisfy(each -> assertThat(each)
-                        .contains("Charging.pay", "the service in the field gateway", "(home)", "journal = CALLS"));
-        assertThat(errors).anySatisfy(each -> assertThat(each).contains("Writing.pay", "reaches files"));
-        assertThat(errors).anySatisfy(each -> assertThat(each).contains("Counting.pay", "the static field"));
-        assertThat(errors)
-                .anySatisfy(each -> assertThat(each).contains("Indexing.pay", "System.out", "@AfterRecovery"));
     }
 }

@@ -38,7 +38,7 @@ record Mistake(String name, String saved, String wrong, String advice, String ri
 
     /**
      * Returns a class whose calls stay in the journal. A call within an unjournaled one would otherwise cause a checkpoint
-     * after two idle seconds, which a slow run reaches.
+     * after two seconds, which a slow run reaches.
      */
     static String replayed(String members) {
         return durable("journal = JournalMode.CALLS, interval = 3600", members);

@@ -13,6 +13,7 @@ import dev.reknit.runtime.store.Log;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.RecordReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -140,10 +141,9 @@ class ModulesTest {
                 .endsWith("1=true [2 of 1, 1 of 1], 2=true [2 of 2, 1 of 2], 3=false [1 of 3]}");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    @SlowExcept(1)
-    void unwovenClass_keepsItsTransientDataAndHonoursAnnotations(Way way) throws Exception {
+    /** The agent cannot tell the jar of a module from that of a library, which may keep its data in transient fields. */
+    @Test
+    void unwovenClassOfAJar_keepsItsTransientDataAndHonoursAnnotations() throws Exception {
         String order = ORDER.replace("private boolean paid;", "private transient boolean paid;")
                 .replace("class Entity { int id; }", """
                         class Entity {
@@ -153,13 +153,10 @@ class ModulesTest {
                         }""");
         // The agent logs in the background, so only a clean exit is certain to show its warnings.
         Project project =
-                new Project(way, folder).module(order).module(SHOP.replace("Runtime.getRuntime().halt(0);", ""));
+                new Project(AGENT, folder).module(order).module(SHOP.replace("Runtime.getRuntime().halt(0);", ""));
 
         assertThat(project.run(MAIN)).containsExactly(FIRST);
-        assertThat(way == BUILD ? project.problems().toString() : project.log())
-                .contains(
-                        "transient fields are state (paid)",
-                        way == BUILD ? "state = true" : "state=com.acme.domain.Order");
+        assertThat(project.log()).contains("transient fields are state (paid)", "state=com.acme.domain.Order");
         assertThat(project.run(MAIN))
                 .containsExactly("resumed null", "{0=true [3 of 0, 1 of 0, 1 of 0], 1=false [1 of 1]}");
     }
@@ -297,14 +294,14 @@ class ModulesTest {
     }
 
     @Test
-    void transientHelperOfAnUnwovenClass_isReportedUntilItIsEphemeral() throws Exception {
+    void transientHelperOfAnUnwovenClass_failsTheBuildUntilItIsEphemeral() throws Exception {
         String order = ORDER.replace(
                         "private boolean paid;", "private boolean paid; transient java.text.DecimalFormat format;")
                 .replace("paid = true;", "paid = true; format = new java.text.DecimalFormat();");
         assertThat(new Project(BUILD, folder).module(order).module(SHOP).problems())
                 .singleElement()
                 .asString()
-                .contains("WARNING", "mark them @Ephemeral");
+                .contains("ERROR", "mark them @Ephemeral");
 
         Project advised = new Project(BUILD, folder)
                 .module(order.replace("transient", "@Ephemeral transient"))
@@ -312,6 +309,27 @@ class ModulesTest {
         assertThat(advised.problems()).isEmpty();
         assertThat(advised.run(MAIN)).containsExactly(FIRST);
         assertThat(advised.run(MAIN)).containsExactly(SECOND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EFFECTS", "CALLS"})
+    @SlowExcept(1)
+    void transientSecretOfAnotherModule_failsTheBuild_andIsNotStoredOnceThatModuleIsState(String mode) throws Exception {
+        String order = ORDER.replace("private boolean paid;", "private boolean paid; private transient String token;")
+                .replace("paid = true;", "paid = true; token = \"open sesame\";");
+        String shop = SHOP.replace("@Checkpointed", "@Checkpointed(journal = JournalMode." + mode + ")")
+                .replace("Runtime.getRuntime().halt(0);", "");
+        assertThat(new Project(BUILD, folder).module(order).module(shop).problems())
+                .singleElement()
+                .asString()
+                .contains("ERROR", "transient fields are state (token)", "state = true");
+
+        Project advised = new Project(BUILD, folder).module(true, order).module(shop).unverified();
+        assertThat(advised.problems()).isEmpty();
+        assertThat(advised.run(MAIN)).containsExactly(FIRST);
+        for (Path each : Program.files(folder.resolve("reknit-store"))) {
+            assertThat(each).content(StandardCharsets.ISO_8859_1).doesNotContain("sesame");
+        }
     }
 
     @ParameterizedTest

@@ -182,8 +182,6 @@ class PackagingTest {
 
         assertThat(recovered.subList(1, 6)).as("seed " + seed).isEqualTo(live.subList(1, 6));
         String report = variant.way() == Way.BUILD ? project.report() : Files.readString(folder.resolve("report.txt"));
-        boolean isUnwoven =
-                variant.setting == Setting.NONE || variant.equals(new Variant(Packaging.TWO_MODULES, Setting.DEFAULT));
         for (int i = 0; i < PARTS; i++) {
             String field = ".*[ .]value" + i + "\\b.*";
             String role = report.lines()
@@ -198,7 +196,7 @@ class PackagingTest {
                     .isEqualTo(Map.of("state", "11", "rolled back", "10", "not state", "20")
                             .get(role));
         }
-        assertThat(recovered.get(0)).isEqualTo(isUnwoven ? "110100100" : "100100100");
+        assertThat(recovered.get(0)).isEqualTo(variant.setting == Setting.NONE ? "110100100" : "100100100");
         if (variant.setting == Setting.STATE) {
             assertThat(live.get(0)).isEqualTo("122122122");
         }
@@ -230,8 +228,10 @@ class PackagingTest {
     private Project project(Variant variant) throws Exception {
         List<String> domain = new ArrayList<>(List.of(ORDER));
         for (int i = 0; i < PARTS; i++) {
+            // A build rejects the one transient field that would be stored.
+            boolean isRejected = i == 1 && variant.equals(new Variant(Packaging.TWO_MODULES, Setting.DEFAULT));
             domain.add(("package com.acme.domain; public class Part# " + HEADS.get(i / MODIFIERS.size())
-                            + MODIFIERS.get(i % MODIFIERS.size())
+                            + (isRejected ? "@Ephemeral " : "") + MODIFIERS.get(i % MODIFIERS.size())
                             + " private int value#; public void bump() { value#++; } public int get() { return value#; } }")
                     .replace("#", "" + i));
         }

@@ -184,7 +184,7 @@ class SetupAdviceTest {
     }
 
     @Test
-    void classThatReplaysBecauseOfAnUnwovenClass_logsEffectsOnceThatModuleIsState() throws Exception {
+    void unwovenClassWithALock_failsTheBuildUntilItsModuleIsState() throws Exception {
         String order = "package org.parts; public class Order { final Object lock = new Object(); public int count; }";
         String main = """
                 package com.acme;
@@ -198,8 +198,8 @@ class SetupAdviceTest {
                     }
                 }""";
         assertThat(new Project(BUILD, folder).module(order).module(main).problems())
-                .anyMatch(each -> each.contains("logs calls")
-                        && each.contains("has the unwoven class org.parts.Order")
+                .anyMatch(each -> each.startsWith("ERROR")
+                        && each.contains("org.parts.Order, which is not woven")
                         && each.contains("set state = true"));
 
         Project advised = new Project(BUILD, folder).module(true, order).module(main);

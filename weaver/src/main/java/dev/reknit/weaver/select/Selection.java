@@ -16,7 +16,6 @@ import dev.reknit.weaver.check.policy.ReadOnceTypes;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.check.replay.ReplayCheck;
-import dev.reknit.weaver.check.replay.ReplayFallback;
 import dev.reknit.weaver.check.state.LockFreeAlternates;
 import dev.reknit.weaver.check.state.OwnsStateCheck;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
@@ -165,7 +164,7 @@ public final class Selection {
         Checks.check(subject, found);
         warnOfInheritedChanges(subject, found);
         if (!found.hasErrors()) {
-            JournalChoice choice = JournalChoice.of(subject, journaledMethods(), found);
+            JournalChoice choice = JournalChoice.of(subject, found);
             journal = checkReplay(choice, subject, found);
         }
         problems.addAll(found.all());
@@ -200,26 +199,7 @@ public final class Selection {
             return choice.with(hazards.all());
         }
         ReplayCheck.check(subject, found);
-        if (choice.fallback()) { // The class did not ask for replay, but has state that only replay can restore.
-            ReplayFallback.check(subject, String.valueOf(choice.reason()), found.all(), found);
-        }
         return choice;
-    }
-
-    private List<MethodModel> journaledMethods() {
-        List<MethodModel> journaled = new ArrayList<>();
-        for (MethodModel each : type.methods()) {
-            if (isDeclared(each) && isJournaled(each)) {
-                journaled.add(each);
-            }
-        }
-        return journaled;
-    }
-
-    /** Looks ahead at the policies of a method. Their problems are reported later, by {@link #selectMethod}. */
-    private boolean isJournaled(MethodModel method) {
-        List<Applied> applied = lookup.policiesOf(method, /* checkpointed= */ null, new Problems());
-        return new MethodPlan(method, applied).isJournaled();
     }
 
     /** Handles {@code @Redundant} on the class, which gives each durable object several replicas. */

@@ -75,11 +75,14 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
      */
     List<Failure> ofNewDurableClass(List<MethodModel> methods, Subtypes subtypes, boolean logsEffects) {
         List<Failure> found = outdatedParts(storableClasses(methods, subtypes));
-        if (logsEffects) {
-            found.addAll(wronglySavedLibraryParts(AllowedClasses.exposed(type, methods, index, subtypes)));
+        Set<String> exposed = AllowedClasses.exposed(type, methods, index, subtypes);
+        List<Failure> unwoven = logsEffects ? wronglySavedLibraryParts(exposed) : List.of();
+        found.addAll(unwoven);
+        if (unwoven.stream().noneMatch(each -> each.severity() == Severity.ERROR)) {
+            found.addAll(ownPartsWithStoredTransients(exposed, subtypes));
         }
         if (found.isEmpty()) { // The general warning is omitted if there is a specific finding.
-            found.addAll(mutablePartsOfOtherModules(AllowedClasses.exposed(type, methods, index, subtypes)));
+            found.addAll(mutablePartsOfOtherModules(exposed));
         }
         return found;
     }
@@ -103,7 +106,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             // Outside of atomic calls, the runtime skips the transient fields of classes in the application's packages.
             boolean areTransientsSkipped = !isAtomic && sharesPackagePrefix(part);
             if (!areTransientsSkipped && isLibrary.test(each)) {
-                found.add(transientsAreState(part, transients));
+                found.add(transientsAreState(Severity.WARNING, part, transients));
             }
         }
         return found;
@@ -161,8 +164,8 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
     // ---- parts that stay unwoven
 
     /**
-     * Returns an error for each unwoven part that cannot be saved, and a warning for each whose transient fields are
-     * saved. Returns nothing if the runtime may treat the parts otherwise, as beans or through a codec.
+     * Returns an error for each unwoven part that cannot be saved, and a warning for each in a jar whose transient
+     * fields are saved. Returns nothing if the runtime may treat the parts otherwise, as beans or through a codec.
      */
     private List<Failure> wronglySavedLibraryParts(Set<String> stored) {
         List<Failure> found = new ArrayList<>();
@@ -174,7 +177,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 continue;
             }
             String whyUnsaveable = UnwovenClasses.whyUnsaveable(part, index);
-            List<String> transients = isDependency(part) ? List.of() : UnwovenClasses.savedTransients(part, index);
+            List<String> transients = index.origin(part.name()).isJar() ? UnwovenClasses.savedTransients(part, index) : List.of();
             if (whyUnsaveable != null) {
                 if (isDependency(part) && UnwovenClasses.isRejectedAtRunTime(part, index)) {
                     continue; // The state may have no such object.
@@ -183,10 +186,36 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 found.add(error("has state of type " + each + ", which is not woven, and " + whyUnsaveable
                         + "; provide a StateCodec for it" + (isDependency(part) ? orDeclare(part) : orWeave(part))));
             } else if (!transients.isEmpty()) {
-                found.add(transientsAreState(part, transients));
+                found.add(transientsAreState(Severity.WARNING, part, transients));
             }
         }
-        return found.isEmpty() || mayHoldBeans() || hasCodecs() ? List.of() : found;
+        return found.isEmpty() || !possibleBeans().isEmpty() || hasCodecs() ? List.of() : found;
+    }
+
+    /**
+     * Returns an error for each unwoven class of the application whose transient fields would be stored. The agent
+     * cannot tell whether a jar is the application's, and a library may keep its data in such fields.
+     */
+    private List<Failure> ownPartsWithStoredTransients(Set<String> stored, Subtypes subtypes) {
+        Set<String> saved = new TreeSet<>(stored);
+        for (ClassModel bean : possibleBeans()) {
+            saved.removeAll(AllowedClasses.exposed(bean, List.of(), index, subtypes));
+        }
+        List<Failure> found = new ArrayList<>();
+        for (String each : saved) {
+            ClassModel part = index.find(each.replace('.', '/')).orElse(null);
+            if (part != null
+                    && (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) == 0
+                    && isLibrary.test(part.name())
+                    && !isDependency(part)
+                    && !index.origin(part.name()).isJar()) {
+                List<String> transients = UnwovenClasses.savedTransients(part, index);
+                if (!transients.isEmpty() && !UnwovenClasses.hasCodec(part, index)) {
+                    found.add(transientsAreState(Severity.ERROR, part, transients));
+                }
+            }
+        }
+        return found;
     }
 
     /** Returns whether the application has any codec, which may save the classes that weaving has not made saveable. */
@@ -195,19 +224,21 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
     }
 
     /**
-     * Returns whether a final field that holds a constructor argument may hold a Spring bean. Only the runtime knows
-     * whether the argument is a bean, and therefore is not saved.
+     * Returns the types of the final fields that hold a constructor argument, if Spring is present. Only the runtime
+     * knows whether such an argument is a bean, and therefore is not saved.
      */
-    private boolean mayHoldBeans() {
-        return index.find("org/springframework/beans/factory/BeanFactory").isPresent()
-                && type.methods().stream()
-                        .flatMap(each -> each.writes().stream())
-                        .anyMatch(write -> write.isGiven()
-                                && type.field(write.field())
-                                        .filter(each -> each.isFinal()
-                                                && each.descriptor().startsWith("L")
-                                                && !each.descriptor().startsWith("Ljava/"))
-                                        .isPresent());
+    private List<ClassModel> possibleBeans() {
+        if (index.find("org/springframework/beans/factory/BeanFactory").isEmpty()) {
+            return List.of();
+        }
+        return type.methods().stream()
+                .flatMap(each -> each.writes().stream())
+                .filter(write -> write.isGiven())
+                .flatMap(write -> type.field(write.field()).filter(FieldModel::isFinal).stream())
+                .map(FieldModel::descriptor)
+                .filter(each -> each.startsWith("L") && !each.startsWith("Ljava/"))
+                .flatMap(each -> index.find(each.substring(1, each.length() - 1)).stream())
+                .toList();
     }
 
     /** Returns one warning if the state has mutable classes of modules that are not woven as state. */
@@ -244,9 +275,9 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 && !FieldChoice.forTypeQueries(index).needsNoCopy(descriptor);
     }
 
-    private Failure transientsAreState(ClassModel part, List<String> transients) {
+    private Failure transientsAreState(Severity severity, ClassModel part, List<String> transients) {
         return new Failure(
-                Severity.WARNING,
+                severity,
                 "has state of type " + part.binaryName() + ", which is not woven, so its transient fields are state ("
                         + String.join(", ", transients)
                         + "); remove transient if they hold data, or else mark them @Ephemeral" + orWeave(part)

@@ -20,6 +20,7 @@ import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.rules.RuleBook;
 import dev.reknit.weaver.rules.RuleFile;
 import dev.reknit.weaver.select.ClassPlan;
+import dev.reknit.weaver.select.MethodPlan;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A durable class logs effects, unless it requests or needs the replay of calls. The sample classes are nested in
+ * A durable class logs effects, unless it requests the replay of calls. The sample classes are nested in
  * {@link Modes}.
  */
 class JournalModeTest {
@@ -41,9 +42,9 @@ class JournalModeTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"Unreplayable", "Tokens", "MoreTokens", "Ruled", "StrictEffects", "Rebuilt", "Cached", "Ordinary"
+            strings = {"Unreplayable", "Tokens", "MoreTokens", "Strict", "Indexed", "Ordinary"
             })
-    void classThatNeedsNoReplay_logsEffects_withoutProblems(String name) throws Exception {
+    void classThatRequestsNoReplay_logsEffects_withoutProblems(String name) throws Exception {
         assertThat(report(name).problems()).isEmpty();
         assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
         assertThat(LOADER.nested(name).getDeclaredField(Marks.EFFECTS).isSynthetic())
@@ -54,27 +55,25 @@ class JournalModeTest {
     @CsvSource({
         "Calls, journal = CALLS",
         "BelowCalls, Modes$Calls",
-        "Strict, onDivergence",
-        "Clustered, Replicated",
-        "Unsaveable, (links)",
-        "Rankings, (sorted)",
-        "Indexed, (index)"
+        "Clustered, Replicated"
     })
-    void classThatNeedsReplay_logsCalls_withTheReason(String name, String reason) throws Exception {
+    void classThatRequestsReplay_logsCalls_withTheReason(String name, String reason) throws Exception {
         assertThat(report(name).durable().callsReason()).contains(reason);
         assertThat(LOADER.nested(name).getDeclaredFields())
                 .noneMatch(each -> each.getName().equals(Marks.EFFECTS));
     }
 
-    @Test
-    void inferredChoice_isAWarning_andEnablesTheReplayChecks() throws Exception {
-        assertThat(report("Indexed").problems())
-                .map(Problem::code)
-                .containsExactly(WeaveCode.JOURNAL_LOGS_CALLS, WeaveCode.REPLAY_USES_UNSAVED_FIELD);
+    @ParameterizedTest
+    @CsvSource({"Unsaveable, Unsaveable.links", "Rankings, Ranking.sorted"})
+    void classWhoseStateMayBeUnsaveable_logsEffects_withAWarning(String name, String field) throws Exception {
+        assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
+        assertThat(report(name).problems())
+                .anyMatch(each -> each.code() == WeaveCode.STATE_MAY_BE_UNSAVEABLE && each.line().contains(field))
+                .noneMatch(each -> each.severity() == Problem.Severity.ERROR);
     }
 
     @ParameterizedTest
-    @CsvSource({"EffectsBelowCalls, journal = EFFECTS", "StoresArguments, argument 1", "ReplaysArguments, argument 1"})
+    @CsvSource({"EffectsBelowCalls, journal = EFFECTS", "StoresArguments, argument 1", "ReplaysArguments, argument 1", "Scheduled, Scheduled.task is set to a lambda"})
     void impossibleRequest_isAnError(String name, String place) throws Exception {
         assertThat(report(name).problems())
                 .anyMatch(each ->
@@ -143,7 +142,7 @@ class JournalModeTest {
 
     @Test
     void rule_canJournalAMethod_butCannotSetTheMode() {
-        assertThat(planWithRule("Journaled").journal().reason()).contains("(last)");
+        assertThat(planWithRule("Journaled").methods()).anyMatch(MethodPlan::isJournaled);
         assertThat(planWithRule("Checkpointed(journal = CALLS)").problems())
                 .map(Problem::attribute)
                 .contains("Checkpointed.journal");

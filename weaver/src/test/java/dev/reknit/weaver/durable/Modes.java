@@ -1,6 +1,5 @@
 package dev.reknit.weaver.durable;
 
-import dev.reknit.AfterRecovery;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
@@ -9,6 +8,8 @@ import dev.reknit.Replicated;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -61,9 +61,6 @@ final class Modes {
     @Checkpointed(onDivergence = OnDivergence.REFUSE)
     static class Strict {}
 
-    @Checkpointed(onDivergence = OnDivergence.REFUSE, journal = JournalMode.EFFECTS)
-    static class StrictEffects {}
-
     @Replicated
     @Checkpointed
     static class Clustered {}
@@ -99,6 +96,7 @@ final class Modes {
         private final Set<String> sorted = new TreeSet<>(Comparator.comparing(String::length));
         private final List<Path> files = new ArrayList<>();
         private final Clock clock = Clock.systemUTC();
+        private final InstantSource source = () -> Instant.EPOCH;
         private transient long last;
 
         @Journaled
@@ -145,39 +143,8 @@ final class Modes {
     }
 
     @Checkpointed
-    static class Rebuilt {
-        private final transient List<String> last = new ArrayList<>();
-
-        @Journaled
-        void add(String name) {
-            last.add(name);
-        }
-
-        @AfterRecovery
-        void rebuild() {}
-    }
-
-    @Checkpointed
-    static class Cached {
-        private final Map<String, Long> saved = new HashMap<>();
-        private final transient Map<String, AtomicLong> index = new HashMap<>();
-        private final transient ByteBuffer view = ByteBuffer.allocate(1);
-        private transient List<String> lazy;
-        private transient String text;
-
-        @Journaled
-        void count(String name) {
-            saved.put(name, index.computeIfAbsent(name, any -> new AtomicLong()).incrementAndGet());
-            view.put(0, (byte) 1);
-            names().add(name);
-            text = null;
-        }
-
-        private List<String> names() {
-            if (lazy == null) {
-                lazy = new ArrayList<>(saved.keySet());
-            }
-            return lazy;
-        }
+    static class Scheduled {
+        private int runs;
+        private final Runnable task = () -> runs++;
     }
 }

@@ -156,7 +156,7 @@ class WeaveReportTest {
                         "30 SECONDS",
                         2,
                         "AUTO",
-                        "onDivergence is set",
+                        "journal = CALLS is set",
                         List.of(new DurableObjects.Entry("book(Order)", "book", 2, "SYNC")))));
         return report;
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.Redundant;
@@ -131,7 +132,7 @@ public interface Till {
         }
     }
 
-    @Checkpointed(name = "till", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "till", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     @Redundant
     final class Hot implements Till {
         private final Drawer drawer = new Drawer();
@@ -183,7 +184,7 @@ public interface Till {
         }
     }
 
-    @Checkpointed(name = "till", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "till", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     @Redundant(standby = Standby.WARM)
     final class Warm implements Till {
         private final Drawer drawer = new Drawer();
@@ -235,7 +236,7 @@ public interface Till {
         }
     }
 
-    @Checkpointed(name = "till", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "till", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     @Redundant(standby = Standby.COLD)
     final class Cold implements Till {
         private final Drawer drawer = new Drawer();
@@ -287,7 +288,7 @@ public interface Till {
         }
     }
 
-    @Checkpointed(name = "till", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "till", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     @Redundant(strategy = Strategy.VOTE)
     final class Voting implements Till {
         private final Drawer drawer = new Drawer();

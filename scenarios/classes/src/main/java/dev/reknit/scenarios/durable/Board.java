@@ -1,6 +1,7 @@
 package dev.reknit.scenarios.durable;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Outbox;
@@ -11,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A board of tasks that refer back to the board. Tasks are returned to callers and passed back in as arguments. */
-@Checkpointed(onDivergence = OnDivergence.REFUSE)
+@Checkpointed(journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
 public class Board {
     private final Map<Integer, Task> tasks = new LinkedHashMap<>();
     private final List<Assignment> assignments = new ArrayList<>();

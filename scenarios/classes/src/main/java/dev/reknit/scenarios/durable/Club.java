@@ -142,7 +142,7 @@ class Club {
     }
 
     /** The same class with command logging. */
-    @Checkpointed(onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Replayed extends Club {}
 
     record Request(Member member) {}

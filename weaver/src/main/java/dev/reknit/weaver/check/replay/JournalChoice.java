@@ -2,24 +2,18 @@ package dev.reknit.weaver.check.replay;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
-import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.state.UncapturableFields;
-import dev.reknit.weaver.check.state.UnsaveableState;
 import dev.reknit.weaver.check.state.UnsupportedState;
 import dev.reknit.weaver.model.AnnotationValues;
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
-import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,27 +23,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The journal mode of a durable class. It either logs <em>effects</em>, the changed values, in redo records, or logs
- * <em>calls</em>, which recovery replays.
+ * <em>calls</em>, which recovery replays. Calls are stored with their arguments, so only an annotation selects them.
  *
  * @param reason why the class logs calls; null if it logs effects
- * @param inferred whether the reason was inferred from code or from other classes, rather than stated by an
- *     annotation. Only such a choice gets a warning
- * @param fallback whether the class logs calls only because redo records cannot represent its state
  * @param hazards for a class that logs effects, the problems it would have if it logged calls
  */
-public record JournalChoice(@Nullable String reason, boolean inferred, boolean fallback, List<Problem> hazards) {
+public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
     private static final String CHECKPOINTED = Type.getDescriptor(Checkpointed.class);
-    private static final JournalChoice EFFECTS = new JournalChoice(/* reason= */ null, /* inferred= */ false);
+    private static final JournalChoice EFFECTS = new JournalChoice(/* reason= */ null);
 
-    private JournalChoice(@Nullable String reason, boolean inferred) {
-        this(reason, inferred, /* fallback= */ false, /* hazards= */ List.of());
+    private JournalChoice(@Nullable String reason) {
+        this(reason, /* hazards= */ List.of());
     }
 
     /** Returns the same choice with more hazards. */
     public JournalChoice with(List<Problem> more) {
         List<Problem> all = new ArrayList<>(hazards);
         all.addAll(more);
-        return new JournalChoice(reason, inferred, fallback, all);
+        return new JournalChoice(reason, all);
     }
 
     /** Whether journaled calls write redo records, unless configuration replicates the store. */
@@ -58,15 +49,15 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     }
 
     /**
-     * Chooses the journal mode, and reports the choice if the class did not request it.
+     * Chooses the journal mode, and reports the fields that the class cannot save in that mode.
      *
      * @param durable the class with its {@code @Checkpointed}
-     * @param journaled the journaled methods that the class declares, including those that rules select
      */
-    public static JournalChoice of(Subject durable, List<MethodModel> journaled, Problems problems) {
-        JournalChoice choice = choose(durable, journaled);
-        List<String> rejected = durable.type().isWoven() ? List.of() : checkFields(durable, choice, problems);
-        rejected.forEach(each -> problems.error(durable, each));
+    public static JournalChoice of(Subject durable, Problems problems) {
+        JournalChoice choice = choose(durable);
+        if (!durable.type().isWoven()) {
+            checkFields(durable, choice, problems).forEach(each -> problems.error(durable, each));
+        }
         if (!choice.logsEffects() && declaredMode(durable) == JournalMode.EFFECTS) {
             problems.error(
                     durable,
@@ -74,11 +65,6 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                     durable.annotation().value("journal"),
                     "AUTO, CALLS",
                     "is not possible, because " + choice.reason());
-        } else if (choice.inferred() && !journaled.isEmpty() && rejected.isEmpty()) {
-            problems.warning(
-                    WeaveCode.JOURNAL_LOGS_CALLS,
-                    durable,
-                    "logs calls, which recovery replays with their side effects, because " + choice.reason());
         }
         return choice;
     }
@@ -102,38 +88,29 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     }
 
     /**
-     * Chooses effects, unless there is a reason to log calls. The first reason found counts: an annotation, the
-     * superclass, state that was woven without the necessary barriers, or state that only replay can restore. A class
-     * that is already woven keeps its mode. It does not fall back to calls now, and is not warned of missing barriers,
-     * since its own weaving has made the choice.
+     * Chooses effects, unless an annotation of the class or of a superclass selects calls. A class that is already woven
+     * keeps its mode.
      */
-    private static JournalChoice choose(Subject durable, List<MethodModel> journaled) {
+    private static JournalChoice choose(Subject durable) {
         ClassModel type = durable.type();
         if (type.field(Marks.EFFECTS).isPresent()) { // The class is already woven to log effects.
             return EFFECTS;
         }
         String stated = statedReason(durable);
         if (stated != null) {
-            return new JournalChoice(stated, /* inferred= */ false);
+            return new JournalChoice(stated);
         }
         JournalChoice inherited = inheritedChoice(durable);
         if (!inherited.logsEffects()) {
             return inherited;
         }
-        List<ClassModel> state = stateClasses(durable);
-        for (ClassModel each : state) {
+        for (ClassModel each : stateClasses(durable)) {
             if (lacksBarriers(each)) {
                 return new JournalChoice(
-                        each.binaryName() + " was woven by an earlier version; compile and weave it again",
-                        /* inferred= */ !type.isWoven());
+                        each.binaryName() + " was woven by an earlier version; compile and weave it again");
             }
         }
-        String replayReason =
-                declaredMode(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
-        if (replayReason != null) {
-            return new JournalChoice(replayReason, /* inferred= */ true, /* fallback= */ !type.isWoven(), List.of());
-        }
-        return type.isWoven() ? new JournalChoice("it was woven to log calls", /* inferred= */ false) : EFFECTS;
+        return type.isWoven() ? new JournalChoice("it was woven to log calls") : EFFECTS;
     }
 
     /** Returns the reason for logging calls that an annotation states, or null if none does. */
@@ -146,18 +123,10 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                 .isPresent()) {
             return "the class is @Replicated";
         }
-        if (durable.index().annotation(durable.type(), Marks.REDUNDANT).isPresent()) {
-            return "the class is @Redundant";
-        }
-        return declaredMode(durable) == JournalMode.AUTO && durable.annotation().isWritten("onDivergence")
-                ? "onDivergence is set"
-                : null;
+        return durable.index().annotation(durable.type(), Marks.REDUNDANT).isPresent() ? "the class is @Redundant" : null;
     }
 
-    /**
-     * Returns the choice to log calls if a durable superclass logs them; otherwise effects. A woven superclass
-     * that lacks barriers gets no warning itself, so that reason is marked as inferred here, to warn the subclass.
-     */
+    /** Returns the choice to log calls if a durable superclass logs them; otherwise effects. */
     private static JournalChoice inheritedChoice(Subject durable) {
         ClassIndex index = durable.index();
         List<ClassModel> classes = index.withSuperclasses(durable.type());
@@ -174,51 +143,12 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         }
         AnnotationValues values = new AnnotationValues(Checkpointed.class, annotation.annotation());
         Subject superclass = new Subject(parent, null, null, values, index);
-        JournalChoice choice = Shape.fits(superclass, new Problems()) ? choose(superclass, List.of()) : EFFECTS;
+        JournalChoice choice = Shape.fits(superclass, new Problems()) ? choose(superclass) : EFFECTS;
         if (choice.logsEffects()) {
             return EFFECTS;
         }
         return new JournalChoice(
-                "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason(),
-                choice.inferred() || lacksBarriers(parent),
-                choice.fallback(),
-                List.of());
-    }
-
-    /** Describes the state that only replay could restore, or returns null if there is none. */
-    private static @Nullable String replayReason(Subject durable, List<MethodModel> journaled, List<ClassModel> state) {
-        Set<String> filled = TransientFills.of(durable, journaled);
-        if (!filled.isEmpty()) {
-            return "journaled methods fill transient fields (" + String.join(", ", filled)
-                    + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
-        }
-
-        // Replay would hide a library's obstacle from the runtime's check, and the journal would grow without end.
-        String reason = unsaveableState(durable, state);
-        return reason == null || UnsupportedState.hasObstacleInLibrary(durable) ? null : reason;
-    }
-
-    private static @Nullable String unsaveableState(Subject durable, List<ClassModel> state) {
-        for (ClassModel each : state) {
-            boolean isDurableOrSuperclass = durable.types().is(durable.type().name(), each.name());
-            boolean hasSerializedForm =
-                    !isDurableOrSuperclass && SerialForms.isOfLibrary(each, durable.type(), durable.index());
-            Set<String> fields = hasSerializedForm
-                    ? Set.of()
-                    : UnsaveableState.fieldsOf(each, isDurableOrSuperclass, durable.index());
-            // A codec may be able to save the field, or the class that declares it.
-            if (!fields.isEmpty()
-                    && durable.index().services(StateCodec.class.getName()).isEmpty()) {
-                String remedy =
-                        Application.of(durable.index(), durable.type().name()).has(each.name())
-                                ? "give them values that can be saved, or make them @Ephemeral if they hold no data"
-                                : EphemeralSetting.advice(
-                                        each.binaryName(), fields.iterator().next());
-                return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields) + "); "
-                        + remedy;
-            }
-        }
-        return UnsupportedState.of(durable, state).reasonToKeepReplay();
+                "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason());
     }
 
     /** Returns the classes whose fields are saved with the durable class, sorted by name. */

@@ -93,7 +93,7 @@ public final class ReplayCheck {
         }
     }
 
-    static boolean isUnsaved(Subject subject, FieldModel field) {
+    private static boolean isUnsaved(Subject subject, FieldModel field) {
         return !field.isStatic()
                 && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
                 && !State.has(field)

@@ -13,7 +13,7 @@ import net.bytebuddy.jar.asm.Type;
  * Finds the fields of a durable class with which every call would throw, even if the class logs calls: those of a JDK
  * type that cannot be rolled back, such as {@code SecureRandom}, that always have a value.
  *
- * <p>Other fields of such a type can work by replay, and only get the warning that the class logs calls: a field that may
+ * <p>Other fields of such a type need not fail a call, and are left to {@link UnsupportedState}: a field that may
  * be null between calls, an argument, which may be an injected bean, and a field of a part, which a call need not copy.
  */
 public final class UncapturableFields {

@@ -3,7 +3,6 @@ package dev.reknit.weaver.check.state;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
-import dev.reknit.weaver.model.FieldModel;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,14 +14,13 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Finds state that can be rolled back in memory, but cannot be written to a store. An object with such state gets no
- * checkpoint, and is recovered only by replaying all its calls.
+ * Finds the lambdas in a state, which can be rolled back in memory, but cannot be written to a store.
  *
  * <p>The visitor reads one constructor, and finds the fields that it sets to a lambda, as in {@code task = () -> run()}
- * or {@code orders = new TreeSet<>(lambda)}. The code of a lambda cannot be saved. For a comparator, however, a woven
- * class saves the name of the field instead, provided that recovery can <i>recreate</i> the field's value.
+ * or {@code orders = new TreeSet<>(lambda)}. The code of a lambda cannot be saved. For a comparator or clock, however, a
+ * woven class saves the name of the field instead, provided that recovery can <i>recreate</i> the field's value.
  */
-public final class UnsaveableState extends MethodVisitor {
+final class UnsaveableState extends MethodVisitor {
 
     /** The collections that keep their comparator. */
     private static final Pattern COMPARATOR_HOLDERS =
@@ -37,7 +35,7 @@ public final class UnsaveableState extends MethodVisitor {
     /** Whether the expression read so far yields a lambda, or an object that holds a lambda. */
     private boolean holdsLambda;
 
-    /** Whether that lambda is a comparator, or was passed to a method of {@code Comparator}. */
+    /** Whether that lambda is a comparator or clock, or was passed to a method of {@code Comparator}. */
     private boolean isComparator;
 
     private UnsaveableState(ClassModel type, Set<String> found, Predicate<String> isRecreated) {
@@ -48,22 +46,15 @@ public final class UnsaveableState extends MethodVisitor {
     }
 
     /**
-     * Returns the fields that cannot be saved even if their class is woven, because of their type or their lambda.
+     * Returns the fields that cannot be saved even if their class is woven, because of their lambda.
      *
      * @param isDurable whether the class is the durable class or one of its superclasses. Recovery runs the constructor
      *     of a durable object, which recreates all its fields; for a part, it can only run simple initializers.
      */
-    public static Set<String> fieldsOf(ClassModel type, boolean isDurable, ClassIndex index) {
+    static Set<String> fieldsOf(ClassModel type, boolean isDurable, ClassIndex index) {
         Predicate<String> isRecreated =
                 field -> isDurable || TransientInitializers.ofSaved(type, index).containsKey(field);
-        Set<String> found = new TreeSet<>();
-        for (FieldModel each : type.fields()) {
-            if (State.has(each) && JdkTypes.isRestoredOnlyByReplay(each)) {
-                found.add(each.name());
-            }
-        }
-        found.addAll(fieldsWithLambdas(type, index, isRecreated));
-        return found;
+        return fieldsWithLambdas(type, index, isRecreated);
     }
 
     /**
@@ -109,7 +100,7 @@ public final class UnsaveableState extends MethodVisitor {
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         holdsLambda = bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory");
-        isComparator = descriptor.endsWith(")Ljava/util/Comparator;");
+        isComparator = descriptor.endsWith(")Ljava/util/Comparator;") || descriptor.endsWith(")Ljava/time/InstantSource;");
     }
 
     @Override

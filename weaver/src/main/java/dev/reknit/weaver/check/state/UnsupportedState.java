@@ -7,7 +7,6 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.check.state.ConstructorCreations.Creation;
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.RawClassFile;
@@ -17,7 +16,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
@@ -27,67 +25,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param alwaysFailing the fields that always hold an unsaveable value, so that a call would throw
  * @param failingOnceSet the fields with which a call would throw once they have a value
- * @param otherFindings the obstacles that a {@link StateWalk} finds, such as a field that may hold a lambda, and the
- *     classes that need weaving
- * @param wasReplayedEarlier whether the state has a field of a type for which earlier releases made a class log its
- *     calls instead of their effects
  */
-public record UnsupportedState(
-        List<String> alwaysFailing,
-        List<String> failingOnceSet,
-        List<String> otherFindings,
-        boolean wasReplayedEarlier) {
+public record UnsupportedState(List<String> alwaysFailing, List<String> failingOnceSet) {
 
     /** Examines a durable class, given the classes of its state that are saved field by field. */
     public static UnsupportedState of(Subject durable, List<ClassModel> state) {
-        ClassIndex index = durable.index();
-        if (!index.services(StateCodec.class.getName()).isEmpty()) { // A codec may save any type.
-            return new UnsupportedState(List.of(), List.of(), List.of(), /* wasReplayedEarlier= */ false);
+        if (!durable.index().services(StateCodec.class.getName()).isEmpty()) { // A codec may save any type.
+            return new UnsupportedState(List.of(), List.of());
         }
         StateWalk walk = StateWalk.saved(durable.types());
         walk.object(durable.type());
-        List<String> otherFindings = new ArrayList<>();
-        walk.obstacles().forEach(each -> otherFindings.add(each.message()));
-
+        var unused = walk.obstacles(); // Runs the search. The checks of the state report its obstacles.
         Set<String> alwaysFailing = new LinkedHashSet<>();
         Set<String> failingOnceSet = new LinkedHashSet<>();
         addTypesWithoutSerializer(durable, walk.report(), alwaysFailing, failingOnceSet);
         for (ClassModel each : state) {
             // The runtime decides on a library's class of which the state may have no object.
-            addUnsaveableCreations(
-                    durable,
-                    each,
-                    walk.report(),
-                    alwaysFailing,
-                    walk.report().isOfLibrary(each) ? otherFindings : failingOnceSet);
-            addIfWeavingIsMissing(each, index, otherFindings);
+            Collection<String> uncertain = walk.report().isOfLibrary(each) ? new ArrayList<>() : failingOnceSet;
+            addUnsaveableCreations(durable, each, walk.report(), alwaysFailing, uncertain);
+            addLambdas(durable, each, walk.report(), isAlwaysPresent(each, durable) ? alwaysFailing : uncertain);
         }
-        return new UnsupportedState(
-                List.copyOf(alwaysFailing),
-                List.copyOf(failingOnceSet),
-                List.copyOf(otherFindings),
-                hasTypeThatOnceSelectedReplay(durable, state, walk.stateTypes()));
-    }
-
-    /** Returns whether a library declares a field in the state of a durable class whose values can never be saved. */
-    public static boolean hasObstacleInLibrary(Subject durable) {
-        StateWalk walk = StateWalk.saved(durable.types());
-        walk.object(durable.type());
-        return walk.obstacles().stream().anyMatch(each -> each.certain() && each.library() != null);
-    }
-
-    /**
-     * Returns the finding because of which the class has to log calls; null if it can log effects. A class that earlier
-     * releases recovered by replay may work despite its unsupported state. It keeps logging calls as long as any
-     * finding remains, so that an upgrade does not break it.
-     */
-    public @Nullable String reasonToKeepReplay() {
-        return wasReplayedEarlier
-                ? Stream.of(alwaysFailing, failingOnceSet, otherFindings)
-                        .flatMap(List::stream)
-                        .findFirst()
-                        .orElse(null)
-                : null;
+        return new UnsupportedState(List.copyOf(alwaysFailing), List.copyOf(failingOnceSet));
     }
 
     /** Adds the findings about fields and elements whose declared type has no serializer. */
@@ -132,6 +90,18 @@ public record UnsupportedState(
                 boolean isSet = ConstructorCreations.isAlwaysSet(type, creation.field(), index)
                         && isAlwaysPresent(type, durable);
                 (isSet ? alwaysFailing : failingOnceSet).add(problem);
+            }
+        }
+    }
+
+    /** Adds the findings about the fields that the constructors of a class set to a lambda. */
+    private static void addLambdas(Subject durable, ClassModel type, ObstacleReport report, Collection<String> to) {
+        boolean isDurable = durable.types().is(durable.type().name(), type.name());
+        if (isDurable || !SerialForms.isOfLibrary(type, durable.type(), durable.index())) {
+            for (String field : UnsaveableState.fieldsOf(type, isDurable, durable.index())) {
+                String remedy = "use an object of a named class, or, if the field holds no data, make it @Ephemeral";
+                to.add(report.inField(
+                        type, field, "is set to a lambda, which cannot be saved", remedy, /* holdsCollection= */ false));
             }
         }
     }
@@ -186,25 +156,5 @@ public record UnsupportedState(
     private static boolean mayBeSavedByFieldName(ClassModel value, ClassIndex index) {
         return index.isSubtype(value.name(), "java/util/Comparator").orElse(true)
                 || index.isSubtype(value.name(), "java/time/InstantSource").orElse(true);
-    }
-
-    /** Adds a finding if a class of another module or of a dependency is unwoven, and can be saved only if woven. */
-    private static void addIfWeavingIsMissing(ClassModel type, ClassIndex index, List<String> findings) {
-        boolean staysUnwoven = index.origin(type.name()).isOutOfReach() && !Application.isWovenAsState(type);
-        String whyUnsaveable = staysUnwoven ? UnwovenClasses.whyUnsaveable(type, index) : null;
-        if (whyUnsaveable != null) {
-            findings.add("its state has the unwoven class " + type.binaryName() + ", " + whyUnsaveable + "; "
-                    + UnwovenClasses.WEAVE_MODULE);
-        }
-    }
-
-    /** Computes {@link #wasReplayedEarlier}. The fields behind the serialized form of a library do not count. */
-    private static boolean hasTypeThatOnceSelectedReplay(Subject durable, List<ClassModel> state, StateTypes reached) {
-        ClassIndex index = durable.index();
-        return Stream.concat(reached.declared().stream(), reached.inherited().stream())
-                .flatMap(each -> index.find(each).stream())
-                .filter(each -> state.contains(each) || !SerialForms.isOfLibrary(each, durable.type(), index))
-                .flatMap(each -> each.fields().stream())
-                .anyMatch(each -> State.has(each) && JdkTypes.onceSelectedReplay(each));
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.state.fields.FieldRole;
+import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -143,6 +144,11 @@ public final class UnwovenClasses {
                         .filter(each -> UnwovenHolder.role(each, type, index) == FieldRole.UNWOVEN)
                         .map(FieldModel::name)
                         .toList();
+    }
+
+    /** Returns whether a registered codec may save a class, and so decides what is stored. */
+    public static boolean hasCodec(ClassModel type, ClassIndex index) {
+        return new TypeVerdicts(new Types(index)).hasCodec(type.name());
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.changes.ChangeListener;
 import dev.reknit.runtime.durable.changes.CheckpointView;
@@ -137,6 +138,26 @@ public abstract class CallJournal implements JournalMode {
             // The earlier records stay in effect, and journaled calls fail with this reason.
             object.store().failed(object, unsaveable);
         }
+    }
+
+    /**
+     * Commits the state that replayed commands have produced, in a class that now logs effects.
+     *
+     * @throws StateRecoveryException if that state cannot be saved, so that only the commands preserve it
+     */
+    public final void replaceCommands() {
+        unsaved.pending().replaced();
+        try {
+            save();
+        } catch (StateCaptureException unsaveable) {
+            throw new StateRecoveryException(
+                    object + " in store " + object.store() + " is not recovered: its journal has calls, the class now"
+                            + " logs effects, and the result of those calls cannot be saved. To keep replaying them, set"
+                            + " @Checkpointed(journal = JournalMode.CALLS). Or remove the cause: "
+                            + unsaveable.getMessage(),
+                    unsaveable);
+        }
+        awaitDurable();
     }
 
     // ---- the first save of the constructed state

@@ -139,7 +139,9 @@ public final class DurableObject {
         hasInitializedFields = recovery.hasInitializedFields();
         // Committing the whole state ensures that the initializers of added fields never run again, and that the
         // commands of an earlier journal mode are never replayed again.
-        if (hasInitializedFields || (recovery.hasReplayed() && !calls.replaysCalls())) {
+        if (recovery.hasReplayed() && !calls.replaysCalls()) {
+            calls.replaceCommands();
+        } else if (hasInitializedFields) {
             calls.commitWholeState(/* savesReferred= */ true);
         }
     }

@@ -1,5 +1,5 @@
 /**
- * Logs calls as commands and replays them: for replicas, for classes woven by earlier releases, and on request.
+ * Logs calls as commands and replays them: for replicas, and on request.
  * Start reading at {@link dev.reknit.runtime.journal.commands.CommandCall}.
  */
 @NullMarked

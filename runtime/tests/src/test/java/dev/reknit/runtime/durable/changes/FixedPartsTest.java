@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
@@ -92,7 +93,7 @@ class FixedPartsTest {
         }
     }
 
-    @Checkpointed(name = "holder", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "holder", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Holder {
         private final Object part;
 
@@ -174,7 +175,7 @@ class FixedPartsTest {
 
     record Sample(long[] values) {}
 
-    @Checkpointed(name = "samples", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "samples", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Samples {
         private final List<Sample> all = List.of(new Sample(new long[] {1}));
         private long sum;

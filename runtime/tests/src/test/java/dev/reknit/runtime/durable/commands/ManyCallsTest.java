@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.World;
@@ -38,7 +39,7 @@ class ManyCallsTest {
         }
     }
 
-    @Checkpointed(name = "sheet", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "sheet", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Sheet {
         private final Map<Integer, Cell> cells = new HashMap<>(Map.of(0, new Cell()));
         private long sum;

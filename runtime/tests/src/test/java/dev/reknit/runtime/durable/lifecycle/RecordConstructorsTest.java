@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -106,7 +107,7 @@ class RecordConstructorsTest {
         }
     }
 
-    @Checkpointed(name = "holder", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "holder", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Holder {
         private final List<Object> all = new ArrayList<>();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
@@ -60,7 +61,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    @Checkpointed(name = "people", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "people", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class People {
         private final List<Person> all = new ArrayList<>();
     }
@@ -192,7 +193,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    @Checkpointed(name = "nodes", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "nodes", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Nodes {
         private final List<Node> all = new ArrayList<>();
     }
@@ -275,7 +276,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    @Checkpointed(name = "site", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "site", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Site {
         private final List<Article> articles = new ArrayList<>();
         private Map<Tag, Integer> ranks = new HashMap<>();
