@@ -29,6 +29,12 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-sample-postgres</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- Only for the build order; the killed processes see only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
+ * <p>Without this annotation, recovery rejects a class that has lost a stored field and gained one of the same type, and
+ * a new durable class that resembles a stored one that is gone.
+ *
  * <p>The class may be in any module of the project, and no field has to declare it.
  *
  * <p>A field that moves to a superclass or subclass needs no annotation. If several classes of the hierarchy have a field

@@ -39,7 +39,7 @@ final class CodingMistakes {
                             "Secure",
                             durable(STEP
                                     + "final java.security.SecureRandom random = new java.security.SecureRandom();"),
-                            "ERROR|neither rolled back nor saved|make Self.random @Ephemeral",
+                            "ERROR|cannot be saved|make Self.random @Ephemeral",
                             "2",
                             durable(
                                     COUNT

@@ -44,8 +44,9 @@ class LibraryUpgradeTest {
                 .hasMessageContainingAll("[cents]", "former version", "@FormerNames", "as state");
         String annotated = "@FormerNames(\"cents\") " + renamed;
         assertThat(shop(annotated, false, "").run("com.acme.Shop")).containsExactly("7 7 0");
-        // In a woven class, a field that takes the place of another is a new field, and the log names the old one.
         Project woven = shop(renamed, true, "");
+        assertThatThrownBy(() -> woven.run("com.acme.Shop")).hasMessageContaining("acceptLoss = org.rates.Rate.cents");
+        woven.options("-Dreknit.store.default.acceptLoss=org.rates.Rate.cents");
         assertThat(woven.run("com.acme.Shop")).containsExactly("7 7 0");
         assertThat(woven.log()).contains("RECOVERY_UNKNOWN_FIELDS", "Rate.cents");
 

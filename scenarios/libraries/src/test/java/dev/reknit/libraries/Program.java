@@ -89,6 +89,12 @@ final class Program {
         return new Program(way, folder, String.join(File.pathSeparator, entries), sources, List.of(dependencies));
     }
 
+    /** Lets later runs keep their store in a database. */
+    Program withDatabase() {
+        classPath += File.pathSeparator + System.getProperty("reknit.libraries.jdbc");
+        return this;
+    }
+
     /** Accepts errors in the log. */
     Program loggingErrors() {
         mayLogErrors = true;

@@ -142,16 +142,6 @@ final class ReplayMistakes {
                                             COUNT
                                                     + "@Ephemeral final SelfOther other = new SelfOther(); @Atomic void step() { n += other.next(); }")),
                     of(
-                            "Repeating",
-                            durable(
-                                    COUNT
-                                            + "java.nio.ByteBuffer buffer; @Journaled void step() { n++; System.err.flush(); }"),
-                            "ERROR|To accept the repetition, set journal = CALLS",
-                            "2",
-                            calls(
-                                    COUNT
-                                            + "java.nio.ByteBuffer buffer; @Journaled void step() { n++; System.err.flush(); }")),
-                    of(
                             "Impossible",
                             "@Replicated " + durable("journal = JournalMode.EFFECTS", STEP),
                             "ERROR|is not possible|AUTO, CALLS",

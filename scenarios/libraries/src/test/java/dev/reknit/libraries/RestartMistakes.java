@@ -52,19 +52,18 @@ final class RestartMistakes {
     private static final String REFUSING = RATED.replace(CALLS, CALLS + ", onDivergence = OnDivergence.REFUSE");
 
     private static final String TWO_STATES = plain("""
-            @Checkpointed static class Old { int n = 10; @Journaled void step() { n++; } }
-            @Checkpointed static class Data { int n; @Journaled void step() { n++; } }
+            @Checkpointed static class Old { int sum = 10; @Journaled void step() { sum++; } }
+            @Checkpointed static class Data { int sum; @Journaled void step() { sum++; } }
             final Data data = new Data();
-            Object show() { return data.n; }
+            Object show() { return data.sum; }
             void step() { new Old().step(); data.step(); }""");
 
     private static final Edits.Edit MERGED = replace(
-            "@Checkpointed static class Old { int n = 10; @Journaled void step() { n++; } }", "",
+            "@Checkpointed static class Old { int sum = 10; @Journaled void step() { sum++; } }", "",
             "new Old().step();", "",
             "@Checkpointed static", "@FormerNames(\"com.acme.Self$Old\") @Checkpointed static");
 
     private static final String COLLIDING = durable(
-            "journal = JournalMode.EFFECTS, onDivergence = OnDivergence.REFUSE",
             "record Part(int n) { } Set<Part> all = new HashSet<>(); int n; Object show() { return all.size(); }"
                     + " @Journaled void step() { all.add(new Part(n++)); all.add(new Part(n++)); }");
     private static final String EQUAL =
@@ -185,16 +184,16 @@ final class RestartMistakes {
                             "Refused",
                             COLLIDING,
                             replace("(int n) { }", "(int n) { " + EQUAL + " }"),
-                            "Restore the former comparison",
+                            "Restore the former equals",
                             "4",
                             replace(EQUAL, "")),
                     upgrade(
                             "AcceptedLoss",
                             COLLIDING,
                             replace("(int n) { }", "(int n) { " + EQUAL + " }"),
-                            "accept the loss with @Checkpointed(onDivergence = OnDivergence.LOG)",
+                            "set reknit.store.default.acceptLoss = com.acme.Self",
                             "1",
-                            replace("REFUSE", "LOG" + accepted("RECOVERY_ENTRIES_DROPPED"))),
+                            replace("@Checkpointed", option("-Dreknit.store.default.acceptLoss=com.acme.Self") + accepted("RECOVERY_ENTRIES_DROPPED") + "@Checkpointed")),
                     upgrade(
                             "Diverged",
                             REFUSING,
@@ -294,10 +293,10 @@ final class RestartMistakes {
                                     """ + STEP)
                                     .replace("data.step();", "data.send(); Data.delivered.acquire(2); data.step();")
                                     .replace("@Checkpointed static", "@Checkpointed(" + CALLS + ") static"),
-                            replace("mail", "letters"),
+                            replace("mail", "letters", "final Outbox<String> letters", "@FormerNames(\"mail\") final Outbox<String> letters"),
                             "give the field its old name",
                             "2",
-                            replace("letters", "mail")),
+                            replace("@FormerNames(\"mail\") ", "", "letters", "mail")),
                     upgrade(
                             "OwnState",
                             TWO_STATES,

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** The changes of a class that recovery reports, with their remedies. */
 final class UpgradeMistakes {
+    /** Has a field that no other class of the shared store has. */
+    private static final String TALLY = "int tally; Object show() { return tally; } @Journaled void step() { tally++; }";
+
     private static final String RECOVER_FINALS = "recoverFinals = true";
     private static final String DISCARDS = Edits.accepted("RECOVERY_FINAL_OBJECT_REPLACED");
     private static final String SUBCLASSES =
@@ -239,7 +242,7 @@ final class UpgradeMistakes {
                             "Unknown",
                             durable(STEP),
                             durable("int m; Object show() { return m; } @Journaled void step() { m++; }"),
-                            "RECOVERY_UNKNOWN_FIELDS|Self.n|@FormerNames",
+                            "cannot be recovered|Self.n|@FormerNames",
                             "2",
                             durable(
                                     "@FormerNames(\"n\") int m; Object show() { return m; } @Journaled void step() { m++; }")),
@@ -249,7 +252,7 @@ final class UpgradeMistakes {
                             durable(
                                     COLLIDING.formatted(
                                             "public boolean equals(Object other) { return true; } public int hashCode() { return 0; }")),
-                            "RECOVERY_ENTRIES_DROPPED|Self|restore the former equals",
+                            "cannot be recovered|Self|Restore the former equals",
                             "4",
                             durable(COLLIDING.formatted(""))),
                     afterUpgrade(
@@ -280,11 +283,20 @@ final class UpgradeMistakes {
                             plain(SUBCLASSES.formatted("First", ""))),
                     afterUpgrade(
                             "Unclaimed",
-                            caller("data.step();", STEP),
-                            caller("data.step();", STEP).replace("Data", "Info"),
+                            caller("data.step();", TALLY),
+                            caller("data.step();", TALLY).replace("Data", "Info"),
+                            "resembles the stored com.acme.Self$Data|@FormerNames",
+                            "2",
+                            caller("data.step();", TALLY)
+                                    .replace("Data", "Info")
+                                    .replace("static class", "@FormerNames(\"com.acme.Self$Data\") static class")),
+                    afterUpgrade(
+                            "Rewritten",
+                            caller("data.step();", TALLY.replace("tally", "before")),
+                            caller("data.step();", TALLY.replace("tally", "after")).replace("Data", "Info"),
                             "RECOVERY_CLASS_UNCLAIMED|Self$Data|@FormerNames",
                             "2",
-                            caller("data.step();", STEP)
+                            caller("data.step();", "@FormerNames(\"before\") " + TALLY.replace("tally", "after"))
                                     .replace("Data", "Info")
                                     .replace("static class", "@FormerNames(\"com.acme.Self$Data\") static class")),
                     afterUpgrade(

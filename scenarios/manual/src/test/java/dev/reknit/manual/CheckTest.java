@@ -3,7 +3,9 @@ package dev.reknit.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.reknit.StateRecoveryException;
 import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.store.KeyRing;
 import dev.reknit.runtime.store.StoreException;
@@ -135,11 +137,11 @@ class CheckTest {
 
         Result result = check(next.woven());
 
-        result.is(1, "unread:Line.qty (2 objects, such as Cart \"ann\")", "note  added:Line.note");
-        assertThat(result.failures()).containsExactly("unread:Line.qty", "unset:Line.count", "unset:Line.rank");
-        check(next.woven(), "--accept=unread:Line.qty", "--accept=unset:Line.count")
+        result.is(1, "rejected:Line.qty (2 objects, such as Cart \"ann\")", "note  added:Line.note");
+        assertThat(result.failures()).containsExactly("rejected:Line.qty", "unset:Line.count", "unset:Line.rank");
+        check(next.woven(), "--accept=rejected:Line.qty", "--accept=unset:Line.count")
                 .is(1, "1 difference found");
-        check(next.woven(), "--json").is(1, "\"name\":\"unread:Line.qty\",\"objects\":2", "\"passed\":false");
+        check(next.woven(), "--json").is(1, "\"name\":\"rejected:Line.qty\",\"objects\":2", "\"passed\":false");
         check(
                         next.woven(),
                         Stream.concat(result.failures().stream(), Stream.of("unread:Other"))
@@ -148,7 +150,7 @@ class CheckTest {
                 .is(0, "All differences are accepted", "unread:Other is accepted, but does not occur");
         try (URLClassLoader loader = next.loader()) {
             Class<?> cart = loader.loadClass("Cart");
-            SavedStore saved = SavedStore.in(store).accepting("unread:Line.qty", "unset:Line.count");
+            SavedStore saved = SavedStore.in(store).accepting("rejected:Line.qty", "unset:Line.count");
             assertThatThrownBy(() -> saved.assertRecoverableBy(cart))
                     .isInstanceOf(AssertionError.class)
                     .hasMessageContaining("accepting(\"unset:Line.rank\")");
@@ -201,13 +203,14 @@ class CheckTest {
                         save(new Prior(), it -> it.n++);
                     }|
                     Main() {
-                        for (Runnable each : List.<Runnable>of(Narrow::new, Typed::new, Renamed::new, Later::new)) {
+                        for (Runnable each : List.<Runnable>of(
+                                Narrow::new, Typed::new, Renamed::new, Later::new, Lost::new, Abe::new, Unique::new)) {
                             try { each.run(); throw new AssertionError(); } catch (StateRecoveryException expected) { }
                         }
-                        String found = List.of(new Lost().n, new Young().n, new Abe().m, new Keyed().n,
-                                new Frozen().n, new Sorted().n, new Unique().n, new Ranked().n, new Boxed().box.n(),
+                        String found = List.of(new Young().n, new Keyed().n,
+                                new Frozen().n, new Sorted().n, new Ranked().n, new Boxed().box.n(),
                                 new Owner().part.limit).toString();
-                        if (!found.equals("[0, 1, 0, 0, 1, {a=1}, [a], [b, a], [], 5]")) {
+                        if (!found.equals("[1, 0, 1, {a=1}, [b, a], [], 5]")) {
                             throw new AssertionError(found);
                         }
                     }]]
@@ -224,16 +227,50 @@ class CheckTest {
                         "rejected:Narrow",
                         "rejected:Prior",
                         "rejected:Typed",
+                        "rejected:Unique",
+                        "rejected:Zed.n",
                         "rejected:fixed",
                         "unclaimed:Gone",
                         "unclaimed:Keyed",
                         "unclaimed:Moved",
                         "unread:Box",
-                        "unread:Frozen.n",
-                        "unread:Unique",
-                        "unread:Zed.n");
+                        "unread:Frozen.n");
         result.is(1, "15 objects checked", "@FormerNames(\"Gone\")", "unchecked:Ranked.n");
         next.run(Map.of("folder", store.toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@Checkpointed[[|(name = \"stock\")]] [[|ADVICE]] class Stock",
+                "@Checkpointed(name = \"[[old|new]]\") [[|ADVICE]] class Stock",
+                "@Checkpointed(name = \"[[old|new]]\") [[|ADVICE]] class [[Stock|Depot]]"
+            })
+    void changedName_isRejected_andResolvedByTheAdvice(String head) throws Exception {
+        String type = head.contains("Depot") ? "[[Stock|Depot]]" : "Stock";
+        String source = head + " { int n; @Journaled int add() { return ++n; } }"
+                + " class Main { Main() { if (new " + type + "().add() != [[1|2]]) { throw new AssertionError(); } } }";
+        deploy(source);
+        Build forgotten = version(source.replace("ADVICE", ""), 2);
+        assertThat(check(forgotten.woven()).failures()).singleElement().asString().startsWith("unclaimed:");
+
+        Throwable rejection = catchThrowable(() -> forgotten.run(Map.of("folder", store.toString())));
+
+        assertThat(rejection).rootCause().isInstanceOf(StateRecoveryException.class);
+        String advice = rejection.getCause().getMessage().replaceAll(".*(@FormerNames\\(.*?\\)).*", "$1");
+        version(source.replace("ADVICE", advice), 2).run(Map.of("folder", store.toString()));
+    }
+
+    @Test
+    void newClassBesideARemovedOne_startsIfItIsUnrelated_orTheLossIsAccepted() throws Exception {
+        deploy("@Checkpointed class A { int n; @Journaled void add() { n++; } } class Main { Main() { new A().add(); } }");
+        String next = "@Checkpointed class B { int [[m|n]]; } class Main { Main() { new B(); } }";
+
+        version(next, 1).run(Map.of("folder", store.toString()));
+        Build similar = version(next, 2);
+        assertThatThrownBy(() -> similar.run(Map.of("folder", store.toString())))
+                .hasStackTraceContaining("reknit.store.default.acceptLoss = A");
+        similar.run(Map.of("folder", store.toString(), "acceptLoss", "A"));
     }
 
     @Test
@@ -348,8 +385,8 @@ class CheckTest {
         Files.write(lib.resolve("domain.jar"), library);
         Files.write(lib.resolve("parts.jar"), zip(classes));
 
-        check(Files.write(folder.resolve("app.jar"), zip(boot))).is(1, "unread:Line.qty");
-        check(lib + "/*").is(1, "unread:Line.qty");
+        check(Files.write(folder.resolve("app.jar"), zip(boot))).is(1, "rejected:Line.qty");
+        check(lib + "/*").is(1, "rejected:Line.qty");
     }
 
     private static byte[] zip(Map<String, byte[]> files) throws IOException {
@@ -373,9 +410,9 @@ class CheckTest {
         reknit("backup", store, "--to", backups, "--key-file", keys).is(0, "backup 1");
 
         check(next.woven()).is(3, "encrypted with key 'one'", "--key-file");
-        check(next.woven(), "--key-file", keys).is(1, "unread:Line.qty (2 objects");
+        check(next.woven(), "--key-file", keys).is(1, "rejected:Line.qty (2 objects");
         reknit("check", backups, "-cp", next.woven()).is(3, "--key-file");
-        reknit("check", backups, "-cp", next.woven(), "--key-file", keys).is(1, "unread:Line.qty (2 objects");
+        reknit("check", backups, "-cp", next.woven(), "--key-file", keys).is(1, "rejected:Line.qty (2 objects");
         try (URLClassLoader loader = next.loader()) {
             Class<?> cart = loader.loadClass("Cart");
             assertThatThrownBy(() -> SavedStore.in(store).assertRecoverableBy(cart))
@@ -383,7 +420,7 @@ class CheckTest {
                     .hasMessageContaining("key");
             assertThatThrownBy(() ->
                             SavedStore.in(store).withKeys(KeyRing.ofFile(keys)).assertRecoverableBy(cart))
-                    .hasMessageContaining("unread:Line.qty");
+                    .hasMessageContaining("rejected:Line.qty");
         }
     }
 
@@ -396,10 +433,10 @@ class CheckTest {
             reknit("copy", store, database.url() + "#own").is(0, "");
             reknit("copy", store, database.url(), "--shared").is(0, "");
 
-            reknit("check", database.url(), "-cp", next).is(1, "unread:Line.qty (2 objects");
+            reknit("check", database.url(), "-cp", next).is(1, "rejected:Line.qty (2 objects");
             reknit("check", database.url() + "#own", "-cp", next).is(1, "unclaimed:Cart", "checked as \"own\"");
             reknit("check", database.url() + "#own", "-cp", next, "--store=default")
-                    .is(1, "unread:Line.qty (2 objects");
+                    .is(1, "rejected:Line.qty (2 objects");
         }
     }
 

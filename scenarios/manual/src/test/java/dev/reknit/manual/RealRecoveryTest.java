@@ -133,10 +133,10 @@ class RealRecoveryTest {
                 .containsExactly(
                         "rejected:Counts",
                         "rejected:Keys",
+                        "rejected:Names",
                         "rejected:Wrapped",
                         "unread:Fixed.fee",
                         "unread:Fixed.n",
-                        "unread:Names",
                         "unset:Tally.n");
         assertThat(files(saved)).containsExactlyEntriesOf(before);
     }

@@ -140,6 +140,18 @@ public final class JdbcSharedStore implements VersionedStore {
     }
 
     @Override
+    public List<Member> samples() {
+        return call("list the classes", () -> rows.samples(name));
+    }
+
+    @Override
+    public @Nullable Store peek(Member object) {
+        Subject subject = new Subject(object, List.of(), /* hasOutbox= */ false);
+        RowRead read = call("read " + nameOf(subject).text(), () -> new RowRead(this, subject, null).peek());
+        return read.isReadable() ? read.open().store() : null;
+    }
+
+    @Override
     public Transaction begin(@Nullable AtomicUnit unit) {
         return new RowTransaction(this, unit == null ? null : () -> application.join(unit));
     }

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -215,6 +217,38 @@ public record ObjectRows(Database database, String self) {
                         ObjectName.of(row.getBytes(1)).object().key()),
                 from,
                 end));
+    }
+
+    /** Returns one saved object of each class. Each query skips the other keys of the class that the last has found. */
+    List<Member> samples(String store) throws IOException {
+        byte[] prefix = new ObjectName(store, new Member("", null)).bytes();
+        return database.execute((connection, again) -> {
+            List<Member> found = new ArrayList<>();
+            byte[] after = prefix;
+            while (true) {
+                Member next = Sql.first(
+                        connection,
+                        "select o.name from reknit_object o where o.name > ? and o.name < ? and (select count(*) from"
+                                + " reknit_file f where f.folder = o.id) > 0 order by o.name limit 1",
+                        row -> ObjectName.of(row.getBytes(1)).object(),
+                        after,
+                        aboveAllWith(prefix));
+                if (next == null) {
+                    return found;
+                }
+                found.add(next);
+                after = next.key() == null
+                        ? new ObjectName(store, next).bytes()
+                        : aboveAllWith(new ObjectName(store, new Member(next.name(), "")).bytes());
+            }
+        });
+    }
+
+    /** Returns a bound that follows the names with a prefix, and precedes all other greater names. */
+    private static byte[] aboveAllWith(byte[] prefix) {
+        byte[] bound = Arrays.copyOf(prefix, prefix.length + 1);
+        bound[prefix.length] = (byte) 0xff; // CESU-8 has no such byte.
+        return bound;
     }
 
     /** Lists the objects that any process holds. */

@@ -85,6 +85,14 @@ final class RowRead implements Version {
         }
     }
 
+    /** Reads all files as they are, and leaves the object to its owner. */
+    RowRead peek() throws IOException {
+        for (FileQuery query = firstQuery(); query != null; query = takeFiles(query)) {
+            boolean unused = selectLarge(query);
+        }
+        return this;
+    }
+
     /** Returns null if the version alone is likely to suffice. */
     private @Nullable FileQuery firstQuery() {
         if (known == null || earlier.isBlank() || (base == null && wasDiscarded)) {

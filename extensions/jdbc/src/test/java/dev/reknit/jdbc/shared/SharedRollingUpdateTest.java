@@ -39,8 +39,9 @@ class SharedRollingUpdateTest {
     void fieldOfAnotherVersion_isLoggedOnce() {
         DataSource database = TestDatabase.emptyInMemory();
         Class<?> changed = WovenClasses.load("PlainCustomer", bytes -> bytes.replace("movesSoFar", "movesToday"));
-        try (SharedNode old = new SharedNode(database);
-                SharedNode updated = new SharedNode(database)) {
+        String customer = SharedNode.CUSTOMER.getName();
+        try (SharedNode old = new SharedNode(database).set("acceptLoss", customer + ".movesToday");
+                SharedNode updated = new SharedNode(database).set("acceptLoss", customer + ".movesSoFar")) {
             for (int i = 0; i < 6; i++) {
                 updated.customer(changed, "c" + i % 2).open("Bath");
                 assertThat(old.customer(SharedNode.CUSTOMER, "c" + i % 2).branches())

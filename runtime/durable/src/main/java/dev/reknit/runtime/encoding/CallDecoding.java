@@ -56,6 +56,10 @@ public final class CallDecoding {
                 bytes, from, to, call.shape, today.shapes().get(0).fields(), existing);
     }
 
+    public ObjectLoader loader() {
+        return loader;
+    }
+
     /** Returns whether the arguments of the last call were stored with fields that differ from the current ones. */
     @Internal
     public boolean hasSkippedField() {

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,11 +125,6 @@ public final class GraphDecoding {
     /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has changed. */
     public List<String> overwrittenStatics() {
         return loader.finals().overwrittenStatics();
-    }
-
-    /** Returns the types of the maps and sets that lost entries because some of their keys have become equal. */
-    public Set<String> collapsed() {
-        return loader.collapsed;
     }
 
     /** Returns the saved fields, as {@code Class.field}, that match no field of the current classes. */

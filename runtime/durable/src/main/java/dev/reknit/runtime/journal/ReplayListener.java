@@ -1,5 +1,7 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.encoding.read.ObjectLoader;
+
 /**
  * A listener for the progress and the problems of a replay, in which recovery runs the logged calls (entries) again.
  *
@@ -12,6 +14,9 @@ public interface ReplayListener {
      * @param done the number of entries so far
      */
     void progress(long done);
+
+    /** Reports that a loader has read the arguments of the next call. The call is replayed, unless the listener throws. */
+    void argumentsRead(ObjectLoader loader);
 
     /**
      * Reports that a replayed call, or a change between that call and the next, differs from the original. Called once

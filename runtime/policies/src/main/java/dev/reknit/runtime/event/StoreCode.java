@@ -121,9 +121,9 @@ public enum StoreCode implements Condition {
     REPAIR_FILE_QUARANTINED(WARN, "repair quarantined a file", "file renamedTo", ""),
     RECOVERY_ENTRIES_DROPPED(
             ERROR,
-            "recovery dropped collection entries whose keys collide or changed",
+            "recovery dropped entries with equal keys, as acceptLoss allows",
             "object collections",
-            "restore the former equals or comparator; older checkpoints have the entries until they are pruned"),
+            "remove the name from acceptLoss once the objects have been saved again"),
     RECOVERY_FINAL_FIELDS_DIFFER(
             WARN,
             "final fields keep constructor values instead of saved values",

@@ -40,6 +40,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static final String ON_FAILURE = "onFailure";
     private static final String JOIN = "joinTransactions";
     private static final String SKIP_ENTRIES = "skipEntries";
+    private static final String ACCEPT_LOSS = "acceptLoss";
     private static final String GIVE_UP = "giveUp";
     private static final List<String> SHIPPING_KEYS = List.of(
             "ship.to", "ship.every", "ship.maxLoss", "ship.timeout", "ship.patience", "ship.quorum", "ship.lease");
@@ -497,6 +498,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static Set<String> words(Map<String, StoreProvider> providers) {
         TreeSet<String> words = new TreeSet<>(
                 List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
+        words.add(ACCEPT_LOSS);
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }
@@ -522,6 +524,16 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             }
         }
         return positions;
+    }
+
+    /**
+     * Returns the stored names of classes and fields in {@code reknit.store.<name>.acceptLoss}.
+     *
+     * @param loader whose {@code reknit.properties} counts, too
+     * @hidden Internal; not part of the API.
+     */
+    public Set<String> acceptedLosses(String name, @Nullable ClassLoader loader) {
+        return Set.copyOf(List.of(settings(name, loader).text(ACCEPT_LOSS, "").strip().split("\\s*,\\s*", -1)));
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.check;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.FormerNames;
 import dev.reknit.runtime.durable.DurableGate;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
@@ -37,16 +36,9 @@ final class Claimants {
                 name,
                 any -> Stream.<Class<?>>concat(classes.stream(), Stream.ofNullable(loader.apply(name)))
                         .distinct()
-                        .filter(each -> !Modifier.isAbstract(each.getModifiers()) && isNamed(each, name))
+                        .filter(each -> !Modifier.isAbstract(each.getModifiers()) && DurableClass.isNamed(each, name))
                         .map(Claimants::initialize)
                         .toList());
-    }
-
-    private static boolean isNamed(Class<?> type, String name) {
-        String declared = type.getAnnotation(Checkpointed.class).name();
-        FormerNames former = type.getAnnotation(FormerNames.class);
-        return name.equals(declared.isEmpty() ? type.getName() : declared)
-                || (former != null && List.of(former.value()).contains(name));
     }
 
     private static DurableClass initialize(Class<?> type) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.check;
 
-import dev.reknit.OnDivergence;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectCheck {
     private final DurableClass type;
     private final StateTypes types;
+    private final DataLoss loss;
     private final Set<Difference> found = new LinkedHashSet<>();
 
     /** Decodes the saved state; replaced whenever a whole state is read. */
@@ -53,6 +55,7 @@ final class ObjectCheck {
 
     ObjectCheck(DurableClass type) {
         this.type = type;
+        this.loss = new DataLoss(type, Environment.current());
         // A reference to another durable object resolves to a blank instance: one whose constructor has not run.
         this.types = type.types().with(Claimants::blank);
         this.stateRehearsal = new ReadRehearsal(types, found::add);
@@ -75,7 +78,7 @@ final class ObjectCheck {
             requireLoadable(stateRehearsal);
             reject(rejected);
         }
-        stateRehearsal.reportClasses();
+        reportClasses(stateRehearsal);
         return found;
     }
 
@@ -95,14 +98,20 @@ final class ObjectCheck {
         }
         if (base.hasState() || newer.isAny()) {
             stateRehearsal.fill(blank, newer.isAny() ? newer.root() : base.root());
-            Set<String> collapsed = stateRehearsal.loader().collapsed; // Collections whose distinct keys are now equal.
-            if (!collapsed.isEmpty()) {
-                report(
-                        type.onDivergence() == OnDivergence.REFUSE ? Effect.REJECTED : Effect.UNREAD,
-                        ReadDifferences.describeCollapsed(collapsed));
-            }
         }
         return newer.position();
+    }
+
+    /** Reports the differences of the classes that were read. A loss is only unread if the store's settings accept it. */
+    private void reportClasses(ReadRehearsal read) {
+        read.reportClasses();
+        if (!read.loader().collapsed.isEmpty() && loss.isAccepted(type.name())) {
+            report(Effect.UNREAD, ReadDifferences.describeCollapsed(read.loader().collapsed));
+        }
+        for (Difference rejection : loss.rejections(read.loader())) {
+            found.removeIf(each -> each.effect() == Effect.UNREAD && each.subject().equals(rejection.subject()));
+            found.add(rejection);
+        }
     }
 
     private void decode(int kind, byte[] record) {
@@ -155,7 +164,7 @@ final class ObjectCheck {
                     .convert(
                             decoding.arguments(bytes, 0, bytes.length, invoker.stored(), invoker.today(), parts),
                             parts.values());
-            argumentRehearsal.reportClasses();
+            reportClasses(argumentRehearsal);
             found.add(
                     new Difference(Effect.UNCHECKED, subject, "Pending calls fit the method, but were not replayed."));
         } catch (ReplayException | StateReadException impossible) {

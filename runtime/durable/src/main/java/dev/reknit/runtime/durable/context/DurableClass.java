@@ -121,6 +121,14 @@ public record DurableClass(
                 findKeyGetter(lookup));
     }
 
+    /** Returns whether a class with {@link Checkpointed} has a current or former name, without initializing the class. */
+    public static boolean isNamed(Class<?> type, String name) {
+        String declared = type.getAnnotation(Checkpointed.class).name();
+        FormerNames former = type.getAnnotation(FormerNames.class);
+        return name.equals(declared.isEmpty() ? type.getName() : declared)
+                || (former != null && List.of(former.value()).contains(name));
+    }
+
     /** Parses the class names, and adds the name of the durable class, which every checkpoint contains. */
     private static Set<String> parseClassNames(Class<?> type, String classes) {
         Set<String> names = new HashSet<>(List.of(classes.split(",")));

@@ -9,6 +9,7 @@ import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.records.JournalRecord;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * to link it to the object's identity. The <i>directory</i> consists of journal records that list each object's
  * checkpoint files, and so reveals missing ones.
  */
-public final class StoreIndex {
+public final class StoreIndex implements StoredClasses {
     private final Store store;
 
     /** The access to the store's files, which packs need; null if the store offers none. */
@@ -329,7 +330,20 @@ public final class StoreIndex {
         }
     }
 
-    /** Returns the names of the classes that have saved objects. */
+    @Override
+    public @Nullable Descriptor describe(String name) {
+        Identity singleton = new Identity(name, null);
+        List<Identity> sample =
+                mayHaveState(singleton) ? List.of(singleton) : after(singleton, 1, each -> each.name().equals(name));
+        if (sample.isEmpty()) {
+            return null;
+        }
+        try (PackLeases.Lease lease = leases.acquire()) {
+            return RootDescriptor.read(name, source(sample.get(0), lease.packs()), store);
+        }
+    }
+
+    @Override
     public Set<String> names() {
         Set<String> names = new TreeSet<>();
         log.names((name, key) -> names.add(name));

@@ -140,7 +140,7 @@ public final class DurableStore {
         this.checkpointDirectory = storeIndex.directory();
         this.resolver = storeIndex.resolver();
         this.claims = new Claims(resolver);
-        this.unclaimed = new UnclaimedNames(context);
+        this.unclaimed = new UnclaimedNames(environment, store, storeIndex);
         this.sharedUnits = new SharedUnits(name, store, logIndex);
         this.lifetimes = new LoggedLifetimes(store, environment);
     }
@@ -318,7 +318,7 @@ public final class DurableStore {
             // A running checkpoint of the object's predecessor could delete files that recovery reads.
             writer.awaitClosedObjects();
             durable.listen(resolver.begin(object.identity(), type.formerNames()));
-            unclaimed.claim(type, object.identity());
+            unclaimed.claim(type);
             if (object.replicas() != null) {
                 object.replicas().accept(durable);
             }

@@ -4,6 +4,7 @@ import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.commit.CallJournal;
+import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StoreContext;
@@ -16,6 +17,7 @@ import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
@@ -70,6 +72,7 @@ public final class Recovery implements ReplayListener {
     private final Object self;
     private final StoreContext store;
     private final Environment environment;
+    private final DataLoss loss;
 
     // Collected by loadSavedState, before the object is changed.
 
@@ -124,6 +127,7 @@ public final class Recovery implements ReplayListener {
         this.self = self;
         this.store = object.store();
         this.environment = store.environment();
+        this.loss = new DataLoss(object.type(), environment);
     }
 
     // ---- entry points
@@ -342,7 +346,13 @@ public final class Recovery implements ReplayListener {
      */
     private void fill(LoggedCheckpoints newer, @Nullable StoredCheckpoint file, long baseRoot, long baseHash) {
         GraphDecoding decoding = Objects.requireNonNull(this.decoding);
-        decoding.fill(self, newer.isAny() ? newer.root() : baseRoot);
+        try {
+            decoding.fill(self, newer.isAny() ? newer.root() : baseRoot);
+        } catch (RuntimeException failure) {
+            loss.check(decoding.loader(), failure); // A constructor may have rejected the null of a renamed component.
+            throw failure;
+        }
+        checkLosses(decoding.loader());
         partsByNumber = decoding::find;
         for (ObjectExtension each : object.extensions()) {
             each.decoded(decoding);
@@ -398,7 +408,6 @@ public final class Recovery implements ReplayListener {
 
     /** Reports or rejects the saved data that does not fit the current classes. */
     private void checkAgainstClasses(GraphDecoding decoding) {
-        checkCollapsedKeys(decoding.collapsed());
         reportUnknownFields(decoding.unknownFields());
         checkFinalFields(decoding.differingFinalFields());
         for (String saved : decoding.skippedClasses()) {
@@ -412,19 +421,12 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** Rejects or reports maps and sets that have lost entries, because saved keys are now equal. */
-    private void checkCollapsedKeys(Set<String> kinds) {
-        if (kinds.isEmpty()) {
-            return;
+    /** Rejects a read that has left stored data behind, and reports the dropped entries if the user accepts that. */
+    private void checkLosses(ObjectLoader loader) {
+        loss.check(loader, /* failure= */ null);
+        if (!loader.collapsed.isEmpty()) {
+            store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", loader.collapsed));
         }
-        if (object.type().onDivergence() == OnDivergence.REFUSE) {
-            throw new StateReadException("keys of a " + String.join(", ", kinds)
-                    + " that were distinct when saved are equal now, or are not found, so entries are"
-                    + " missing: equals or the comparator has changed, or a key was modified after"
-                    + " insertion. Restore the former comparison, or accept the loss with"
-                    + " @Checkpointed(onDivergence = OnDivergence.LOG)");
-        }
-        store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", kinds));
     }
 
     private void checkFinalFields(List<String> fields) {
@@ -499,6 +501,11 @@ public final class Recovery implements ReplayListener {
             lastProgressNanos = now;
             environment.publish(new RecoveryEvent.GoesOn(object.toString(), store.toString(), done, recordsToReplay));
         }
+    }
+
+    @Override
+    public void argumentsRead(ObjectLoader loader) {
+        checkLosses(loader);
     }
 
     @Override

@@ -1,57 +1,94 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Checkpointed;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.context.StoreContext;
+import dev.reknit.runtime.durable.format.StoredClasses;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.types.Renames;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.runtime.store.StoreException;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports stored objects whose class is no longer a durable class of the application. A class that appears in a store
- * for the first time may be the same class under a new name, in which case its objects would silently start empty.
- * Thread-safe.
+ * Finds the stored objects that no durable class of the application would recover. A class that appears in a store for
+ * the first time may be their class under a new name, and would then start empty. It is rejected if it
+ * {@linkplain Renames#resembles resembles} their class; otherwise they are only reported. Thread-safe.
  */
-final class UnclaimedNames {
+public final class UnclaimedNames {
     /** Matches class names. A custom {@code name} in the annotation usually does not match. */
     private static final Pattern CLASS_NAME =
             Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
 
-    private final StoreContext store;
+    private final Environment environment;
+    private final Object store;
+    private final StoredClasses contents;
 
-    @GuardedBy("this")
-    private final Set<String> claimedOrReported = new HashSet<>();
+    /** The current and former names of the classes that have passed the check. */
+    private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
-    UnclaimedNames(StoreContext store) {
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+    /** Creates the check of a store, which messages name by its {@code toString}. */
+    public UnclaimedNames(Environment environment, Object store, StoredClasses contents) {
+        this.environment = environment;
         this.store = store;
+        this.contents = contents;
     }
 
     /**
-     * Called when an object is constructed. For the first object of a class that is new to the store, reports the
-     * unclaimed names.
+     * Checks a class before an object of it is recovered.
+     *
+     * @throws StateRecoveryException if the class is new to the store, and may have been renamed or moved
      */
-    synchronized void claim(DurableClass type, Identity identity) {
-        if (!claimedOrReported.add(identity.name())) {
+    public void claim(DurableClass type) {
+        if (claimed.contains(type.name())) {
             return;
         }
-        claimedOrReported.addAll(type.formerNames());
-        Set<String> names = store.contents().names();
-        if (names.contains(identity.name())) {
-            return;
-        }
-        for (String each : names) {
-            if (CLASS_NAME.matcher(each).matches()
-                    && !isDurable(each, type.type().getClassLoader())
-                    && claimedOrReported.add(each)) {
-                reportUnclaimed(each, identity.name());
+        Set<String> names = type.isOfRuntime() ? Set.of() : contents.names();
+        if (!names.contains(type.name()) && Collections.disjoint(names, type.formerNames())) {
+            for (String each : names) {
+                boolean isClaimed = claimed.contains(each)
+                        || each.startsWith("reknit.")
+                        || isStoredAs(each, each, type)
+                        || names.stream().anyMatch(successor -> isStoredAs(successor, each, type));
+                if (!isClaimed) {
+                    checkUnclaimed(each, type);
+                }
             }
+        }
+        claimed.addAll(type.formerNames());
+        claimed.add(type.name());
+    }
+
+    /** Only the stored state knows the class of a custom name. */
+    private void checkUnclaimed(String name, DurableClass newClass) {
+        Descriptor stored = contents.describe(name);
+        DataLoss loss = new DataLoss(newClass, environment);
+        if (stored == null || isStoredAs(stored.name(), name, newClass) || loss.isAccepted(name)) {
+            return;
+        }
+        if (Renames.resembles(newClass.type(), stored)) {
+            boolean isClassKnown =
+                    name.equals(stored.name()) || newClass.type().getName().equals(stored.name());
+            throw new StateRecoveryException(
+                    newClass.name() + " is new to store " + store + ", and resembles the stored " + name
+                            + ", whose objects no class recovers. If it was renamed or moved, annotate it with"
+                            + " @FormerNames("
+                            + (isClassKnown ? '"' + name + '"' : "{\"" + name + "\", \"" + stored.name() + "\"}")
+                            + "). " + loss.howToAccept(name),
+                    null);
+        }
+        if (CLASS_NAME.matcher(name).matches() && reported.add(name)) {
+            environment.publish(StoreCode.RECOVERY_CLASS_UNCLAIMED.at(store, name, newClass.name()));
         }
     }
 
@@ -64,7 +101,7 @@ final class UnclaimedNames {
     void reportUnwoven(@Nullable ClassLoader loader) {
         Set<String> names;
         try {
-            names = store.contents().names();
+            names = contents.names();
         } catch (StoreException unreadable) {
             return; // The damage is reported when the objects in the damaged file are constructed.
         }
@@ -72,7 +109,7 @@ final class UnclaimedNames {
             try {
                 Class<?> type = CLASS_NAME.matcher(each).matches() ? Class.forName(each, false, loader) : null;
                 if (type != null && MissingWeaving.isUnwovenDurable(type)) {
-                    store.report(StoreCode.RECOVERY_CLASS_NOT_WOVEN, each, MissingWeaving.remedy(List.of(type)));
+                    environment.publish(StoreCode.RECOVERY_CLASS_NOT_WOVEN.at(store, each, MissingWeaving.remedy(List.of(type))));
                 }
             } catch (ClassNotFoundException | LinkageError absent) {
                 // The missing class is reported when a class that is new to the store constructs its first object.
@@ -80,17 +117,15 @@ final class UnclaimedNames {
         }
     }
 
-    private static boolean isDurable(String name, @Nullable ClassLoader loader) {
+    /** Returns whether a class exists beside another one, and recovers the objects with a stored name. */
+    private static boolean isStoredAs(String className, String name, DurableClass other) {
         try {
-            return Class.forName(name, false, loader).isAnnotationPresent(Checkpointed.class);
+            Class<?> type = Class.forName(className, false, other.type().getClassLoader());
+            return type.isAnnotationPresent(Checkpointed.class) && DurableClass.isNamed(type, name);
         } catch (ClassNotFoundException gone) {
             return false;
         } catch (LinkageError existsButUnloadable) {
             return true;
         }
-    }
-
-    private void reportUnclaimed(String former, String name) {
-        store.report(StoreCode.RECOVERY_CLASS_UNCLAIMED, former, name);
     }
 }

@@ -11,6 +11,8 @@ import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.UnitRecord;
@@ -87,6 +89,7 @@ final class RestoredObject implements ReplayListener {
         state.values(decoding::record);
         synchronized (self) {
             decoding.fill(self, header.root());
+            checkLosses(decoding.loader());
             durable.journal()
                     .replay(self, state::calls, header.hash(), durable.context().types(), decoding::find, this);
             outboxRefills.forEach(Runnable::run);
@@ -146,6 +149,15 @@ final class RestoredObject implements ReplayListener {
 
     @Override
     public void progress(long done) {}
+
+    @Override
+    public void argumentsRead(ObjectLoader loader) {
+        checkLosses(loader);
+    }
+
+    private void checkLosses(ObjectLoader loader) {
+        new DataLoss(durable.type(), durable.store().environment()).check(loader, /* failure= */ null);
+    }
 
     @Override
     public void diverged(long at, String method) {

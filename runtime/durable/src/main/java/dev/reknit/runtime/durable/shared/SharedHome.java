@@ -23,6 +23,7 @@ import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
 import dev.reknit.runtime.durable.lifecycle.OtherStores;
 import dev.reknit.runtime.durable.lifecycle.RemovalUndo;
 import dev.reknit.runtime.durable.lifecycle.StoreHome;
+import dev.reknit.runtime.durable.lifecycle.UnclaimedNames;
 import dev.reknit.runtime.durable.monitor.StoreBean;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
@@ -122,6 +123,9 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** The names of the classes whose edits outside of calls have been logged. */
     final Set<String> editedClasses = ConcurrentHashMap.newKeySet();
 
+    /** Null if the store cannot read the objects of other processes. */
+    private final @Nullable UnclaimedNames unclaimed;
+
     private volatile boolean closed;
 
     /** The period of the stop that has drained this home. */
@@ -169,6 +173,9 @@ public final class SharedHome extends StoreHome implements Viewed {
         this.isExact = settings.isExact();
         this.store = store;
         this.environment = environment;
+        this.unclaimed = store instanceof VersionedStore versioned
+                ? new UnclaimedNames(environment, store, new SharedClasses(versioned))
+                : null;
         this.monitoring = new StoreContext.Monitoring(new StoreMeters(
                 environment.metrics(),
                 name,
@@ -186,6 +193,10 @@ public final class SharedHome extends StoreHome implements Viewed {
         Identity identity = object.identity();
         if (identity.equals(DETACHED.get())) {
             return null; // See constructDetached.
+        }
+        if (unclaimed != null) {
+            checkOpen(identity);
+            unclaimed.claim(object.type());
         }
         // An earlier owned instance may be gone before its release has run. Its entry would prevent a copy.
         releaseIfUnused(identity);

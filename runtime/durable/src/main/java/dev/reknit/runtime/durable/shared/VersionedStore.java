@@ -53,6 +53,13 @@ public interface VersionedStore extends SharedStore {
      */
     Version read(Subject object, @Nullable Image known, @Nullable Transaction running);
 
+    /** Returns one saved object of each class, at a cost that does not depend on the number of objects. */
+    List<Member> samples();
+
+    /** Opens a copy of an object's files in memory, whichever process owns it. Returns null if they are too large. */
+    @Nullable
+    Store peek(Member object);
+
     /**
      * Creates a transaction, which opens its connection when it first locks a row. If the given unit has a database
      * transaction, the new transaction joins it.

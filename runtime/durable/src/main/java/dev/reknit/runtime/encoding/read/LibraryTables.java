@@ -27,8 +27,8 @@ final class LibraryTables {
     /**
      * Refills the tables that cannot find their keys, and returns whether there were any.
      *
-     * @param broken receives the class names of the tables that still cannot find their keys, because they are
-     *     unmodifiable
+     * @param broken receives the class names of the tables that have lost entries, or that still cannot find their keys
+     *     because they are unmodifiable
      */
     boolean rehash(Consumer<String> broken) {
         if (recovered.isEmpty()) {
@@ -37,11 +37,21 @@ final class LibraryTables {
         List<Object> stale =
                 recovered.stream().filter(each -> !findsItsKeys(each)).toList();
         recovered.clear();
-        stale.forEach(LibraryTables::refill);
+        for (Object each : stale) {
+            int size = size(each);
+            refill(each);
+            if (size(each) < size) {
+                broken.accept(each.getClass().getName());
+            }
+        }
         stale.stream()
                 .filter(each -> !findsItsKeys(each))
                 .forEach(each -> broken.accept(each.getClass().getName()));
         return !stale.isEmpty();
+    }
+
+    private static int size(Object table) {
+        return table instanceof Map<?, ?> map ? map.size() : ((Set<?>) table).size();
     }
 
     private static boolean findsItsKeys(Object table) {

@@ -15,6 +15,7 @@ import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.encoding.types.FieldDifferences;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.runtime.encoding.types.Renames;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.TypeArguments;
 import dev.reknit.runtime.state.Verification;
@@ -22,10 +23,12 @@ import java.lang.reflect.Field;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reports how the objects that a loader has read differ from the stored ones, each finding as a {@link Difference}. It
@@ -182,10 +185,34 @@ public final class ReadDifferences {
         }
     }
 
+    /**
+     * Returns the stored data that a loader has left behind, and that recovery must not lose unasked: the values of
+     * fields that {@linkplain Renames may have been renamed}, and the entries of maps and sets.
+     *
+     * @param owner the subject of lost entries
+     */
+    public static List<Difference> losses(ObjectLoader loader, String owner) {
+        List<Difference> found = List.of();
+        List<StoredClass> classes = loader.stored().classes();
+        for (int i = 0; i < classes.size(); i++) { // Runs for each replayed call, so allocates only for a loss.
+            found = concat(found, Renames.ofFields(classes.get(i), loader.types()));
+        }
+        return loader.collapsed.isEmpty()
+                ? found
+                : concat(found, List.of(new Difference(Effect.REJECTED, owner, describeCollapsed(loader.collapsed))));
+    }
+
+    private static List<Difference> concat(List<Difference> first, List<Difference> second) {
+        return second.isEmpty()
+                ? first
+                : Stream.concat(first.stream(), second.stream()).toList();
+    }
+
     /** Describes the loss of entries from the maps and sets with the given class names. */
     public static String describeCollapsed(Set<String> kinds) {
         return "Entries of a " + String.join(", ", kinds)
-                + " are lost, because their keys are equal now or are not found. Restore the former equals, hashCode or comparator.";
+                + " would be lost, because their keys are equal now or are not found: the comparison has changed, or a key"
+                + " was modified after its insertion. Restore the former equals, hashCode or comparator.";
     }
 
     private static String name(Field field) {

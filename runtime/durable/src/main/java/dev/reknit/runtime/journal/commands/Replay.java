@@ -256,6 +256,7 @@ public final class Replay implements RecordReader {
         try {
             // Map the stored parameters to those that the method has today, and adapt them to its generic types.
             @Nullable Object[] values = decoding.arguments(bytes, 0, length, invoker.stored(), invoker.today(), parts);
+            listener.argumentsRead(decoding.loader());
             invoker.generic().convert(values, parts.values());
             return values;
         } catch (StateReadException unreadable) {

@@ -26,7 +26,7 @@ public class FieldEvolutionTest {
     @FormerNames("dev.reknit.runtime.durable.lifecycle.FieldEvolutionTest$After")
     static final class Before {
         long count = 7;
-        String old = "kept";
+        StringBuilder old = new StringBuilder("kept");
     }
 
     @Checkpointed(name = "counter")
@@ -107,7 +107,7 @@ public class FieldEvolutionTest {
         Checkpoints.checkpoint(new After());
         without.crash(disk, 0);
         try (World back = new World(disk)) {
-            assertThat(new Before().old).isEqualTo("kept");
+            assertThat(new Before().old).hasToString("kept");
         }
     }
 }

@@ -200,36 +200,6 @@ class LettingGoTest {
         }
     }
 
-    /** Stored under a name that is not a class name. */
     @Checkpointed(name = "app.Rack")
     static final class Rack extends TriggersTest.Counter {}
-
-    /** Stored under the name of an existing class that is not durable. */
-    @Checkpointed(name = "dev.reknit.runtime.durable.Box")
-    static final class Bin extends TriggersTest.Counter {}
-
-    @Test
-    void newClassBesideTheStateOfARemovedClass_isReportedWithTheRemedy() {
-        try (World world = new World(disk)) {
-            new Rack().count();
-            new Bin().count();
-            new Stock("main").add("nut", 1);
-        }
-        try (World world = new World(disk)) {
-            Stock known = new Stock("another");
-            assertThat(world.events(StoreEvent.Noticed.class))
-                    .as("%s is no new class", known)
-                    .isEmpty();
-            for (int i = 0; i < 2; i++) {
-                Moved unused = new Moved.First("a" + i);
-            }
-            assertThat(world.events(StoreCode.RECOVERY_CLASS_UNCLAIMED))
-                    .map(Events::values)
-                    .satisfiesExactly(
-                            values -> assertThat(values)
-                                    .containsEntry("storedClass", "app.Rack")
-                                    .containsEntry("newClass", Moved.First.class.getName()),
-                            values -> assertThat(values).containsEntry("storedClass", Box.class.getName()));
-        }
-    }
 }

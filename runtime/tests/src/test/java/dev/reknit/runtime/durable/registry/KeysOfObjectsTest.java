@@ -8,6 +8,7 @@ import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
+import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.StoreCode;
@@ -377,13 +378,20 @@ class KeysOfObjectsTest {
     }
 
     @Test
-    void keysThatANewComparatorConsidersEqual_areReported() {
+    void keysThatANewComparatorConsidersEqual_areRejected_untilTheLossIsAccepted() {
         try (World ignored = new World(disk)) {
             Words words = new Words(false);
             words.all.addAll(List.of("a", "A"));
             Checkpoints.checkpoint(words);
         }
         try (World world = new World(disk)) {
+            assertThatThrownBy(() -> new Words(true))
+                    .isInstanceOf(StateRecoveryException.class)
+                    .hasMessageContainingAll("java.util.TreeSet", "reknit.store.default.acceptLoss = words");
+            assertThat(new Words(false).all).hasSize(2);
+        }
+        try (World world = new World(disk)) {
+            world.environment().configuration().set("reknit.store.default.acceptLoss", "words");
             assertThat(new Words(true).all).hasSize(1);
             assertThat(world.value(StoreCode.RECOVERY_ENTRIES_DROPPED, "collections"))
                     .isEqualTo("java.util.TreeSet");
@@ -413,7 +421,7 @@ class KeysOfObjectsTest {
     }
 
     @Test
-    void recordsThatAnImmutableCollectionMerges_areReported() {
+    void recordsThatAnImmutableCollectionMerges_areRejected() {
         try (World ignored = new World(disk)) {
             Labels labels = new Labels();
             labels.set = Set.of(new Label("a"), new Label("A"));
@@ -421,10 +429,8 @@ class KeysOfObjectsTest {
             Checkpoints.checkpoint(labels);
         }
         Label.ignoresCase = true;
-        try (World world = new World(disk)) {
-            assertThat(new Labels().set).hasSize(1);
-            assertThat(world.value(StoreCode.RECOVERY_ENTRIES_DROPPED, "collections"))
-                    .isEqualTo("java.util.Map.of, java.util.Set.of");
+        try (World ignored = new World(disk)) {
+            assertThatThrownBy(Labels::new).hasMessageContaining("java.util.Map.of, java.util.Set.of");
         } finally {
             Label.ignoresCase = false;
         }

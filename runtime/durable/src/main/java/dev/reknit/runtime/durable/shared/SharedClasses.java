@@ -1,0 +1,38 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.runtime.durable.format.RootDescriptor;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.format.StoredClasses;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.Store;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The classes of a shared store. Reads the objects of other processes without disturbing them. Thread-safe. */
+record SharedClasses(VersionedStore store) implements StoredClasses {
+    @Override
+    public Set<String> names() {
+        Set<String> names = new TreeSet<>();
+        store.samples().forEach(each -> names.add(each.name()));
+        return names;
+    }
+
+    @Override
+    public @Nullable Descriptor describe(String name) {
+        for (Member each : store.samples()) {
+            if (each.name().equals(name)) {
+                try (Store files = store.peek(each)) {
+                    Descriptor found = files == null
+                            ? null
+                            : new StoreIndex(files)
+                                    .build(file -> {}, (position, type, data) -> {})
+                                    .describe(name);
+                    return found != null ? found : RootDescriptor.unknown(name);
+                }
+            }
+        }
+        return null;
+    }
+}

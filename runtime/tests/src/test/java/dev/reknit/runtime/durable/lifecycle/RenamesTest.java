@@ -1,0 +1,112 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.FormerNames;
+import dev.reknit.Journaled;
+import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A start that would leave stored data behind is rejected, until the user says what has happened. */
+class RenamesTest {
+    private static final String TEST = "dev.reknit.runtime.durable.lifecycle.RenamesTest";
+    private static final String ACCEPT_LOSS = "reknit.store.default.acceptLoss";
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    @Checkpointed(name = "shelf")
+    @FormerNames(TEST + "$Renamed")
+    static final class Original {
+        private final List<String> books = new ArrayList<>();
+
+        @Journaled
+        void add(String book) {
+            books.add(book);
+        }
+    }
+
+    /** The next version of {@link Original}, whose field has another name and another kind of collection. */
+    @Checkpointed(name = "shelf")
+    @FormerNames(TEST + "$Original")
+    static final class Renamed {
+        private final Set<String> titles = new HashSet<>();
+
+        @Journaled
+        void add(String title) {
+            titles.add(title);
+        }
+    }
+
+    @Test
+    void renamedField_isRejectedEachTime_andTheStoreIsUnchanged() {
+        writeOriginal();
+        try (World ignored = new World(disk)) {
+            new Unrelated().visit(); // Opens the store.
+            Map<String, byte[]> before = disk.files();
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(Renamed::new)
+                        .isInstanceOf(StateRecoveryException.class)
+                        .hasMessageContainingAll(
+                                "titles", "@FormerNames(\"books\")", ACCEPT_LOSS + " = " + TEST + "$Original.books");
+            }
+            assertThat(disk.files()).containsExactlyEntriesOf(before);
+            assertThat(new Original().books).containsExactly("Emma");
+        }
+    }
+
+    @Test
+    void acceptedLossOfAField_letsTheObjectStart_andPreservesTheValue() {
+        writeOriginal();
+        try (World world = new World(disk)) {
+            world.environment().configuration().set(ACCEPT_LOSS, "other, " + TEST + "$Original.books");
+            new Renamed().add("Ulysses");
+        }
+        try (World ignored = new World(disk)) {
+            assertThat(new Renamed().titles).containsExactly("Ulysses");
+        }
+        try (World ignored = new World(disk)) {
+            assertThat(new Original().books).containsExactly("Emma");
+        }
+    }
+
+    @Checkpointed
+    static final class Unrelated {
+        private int visits;
+
+        @Journaled
+        void visit() {
+            visits++;
+        }
+    }
+
+    /** Has the field of {@link Original}, which still exists. */
+    @Checkpointed
+    static final class Similar {
+        private final List<String> books = new ArrayList<>();
+    }
+
+    @Test
+    void newClassBesideASimilarOneThatExists_starts() {
+        writeOriginal();
+        try (World world = new World(disk)) {
+            assertThat(new Similar().books).isEmpty();
+            assertThat(world.events(StoreCode.RECOVERY_CLASS_UNCLAIMED)).isEmpty();
+        }
+    }
+
+    private void writeOriginal() {
+        try (World ignored = new World(disk)) {
+            new Original().add("Emma");
+        }
+    }
+}
