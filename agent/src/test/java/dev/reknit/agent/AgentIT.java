@@ -165,19 +165,17 @@ class AgentIT {
     }
 
     @Test
-    void annotationThatIsNotApplied_causesAWarning() throws Exception {
+    void overrideWithoutItsAnnotation_isRefused() throws Exception {
         Path jar = Jars.pack(folder.resolve("overridden.jar"), Overridden.class, Overriding.class);
         Result result = Program.java()
                 .agent()
                 .classPath(jar, Jars.annotations(folder))
                 .main(Overridden.class)
-                .run()
-                .ok();
+                .run();
 
-        assertThat(result.out()).isEqualTo("ran\n");
+        assertThat(result.out()).isEmpty();
         assertThat(result.errors())
-                .containsOnlyOnce("code=ANNOTATION_NOT_APPLIED class=com.acme.Overriding")
-                .contains("it is on com.acme.Overridden.run(), which this overrides");
+                .contains("Exception in thread", "it is on com.acme.Overridden.run(), which this overrides");
     }
 
     @Test

@@ -29,8 +29,9 @@ class SilentFaultWarningsTest {
                 private Object readResolve() { return INSTANCE; }
             }
             class Invoice {
-                final List<Integer> lines = new ArrayList<>();
-                final kotlin.Lazy<Integer> size = kotlin.LazyKt.lazy(lines::size);
+                final String number;
+                final kotlin.Lazy<Integer> size;
+                Invoice(String number) { this.number = number; size = kotlin.LazyKt.lazy(number::length); }
             }
             @Checkpointed(recoverFinals = true) public class Desk {
                 %s private final List<Carrier> carriers = new ArrayList<>();
@@ -39,11 +40,11 @@ class SilentFaultWarningsTest {
                 private Nothing nothing;
                 private Invoice invoice;
                 Desk(String address) { carriers.add(new Van(address)); }
-                @Journaled void open() { unit = Unit.of("kg"); nothing = Nothing.INSTANCE; invoice = new Invoice(); }
-                @Journaled void add() { invoice.lines.add(5); }
+                @Journaled void open() { unit = Unit.of("kg"); nothing = Nothing.INSTANCE; invoice = new Invoice("R-1"); }
+                @Journaled void add(String address) { carriers.add(new Van(address)); }
                 public static void main(String[] arguments) {
                     Desk desk = new Desk(arguments[0]);
-                    if (desk.unit == null) { desk.open(); desk.add(); }
+                    if (desk.unit == null) { desk.open(); }
                     System.out.println(desk.carrier.address() + " " + (desk.unit == Unit.of("kg")) + " "
                             + (desk.nothing == Nothing.INSTANCE) + " " + desk.invoice.size.getValue());
                 }
@@ -61,10 +62,9 @@ class SilentFaultWarningsTest {
                 .containsExactly(
                         WeaveCode.STATE_HAS_POOL_INSTANCES,
                         WeaveCode.STATE_CONSTANT_UNEQUAL,
-                        WeaveCode.STATE_LAZY_EVALUATED,
                         WeaveCode.STATE_READ_RESOLVE_IGNORED);
-        assertThat(program.run(false, "old")).isEqualTo("old true true 0");
-        assertThat(program.run(false, "new")).isEqualTo("old false true 0");
+        assertThat(program.run(false, "old")).isEqualTo("old true true 3");
+        assertThat(program.run(false, "new")).isEqualTo("old false true 3");
     }
 
     @Test
@@ -72,7 +72,7 @@ class SilentFaultWarningsTest {
         DeclaringProgram program = new DeclaringProgram(Way.AGENT, folder).build(FAULTS.formatted(""), List.of());
         assertThat(program.run(false, "old")).startsWith("old");
         assertThat(program.log())
-                .contains("STATE_HAS_POOL_INSTANCES", "STATE_LAZY_EVALUATED", "STATE_READ_RESOLVE_IGNORED");
+                .contains("STATE_HAS_POOL_INSTANCES", "STATE_READ_RESOLVE_IGNORED");
 
         program.build(FAULTS.formatted("@Ephemeral"), List.of());
 
@@ -109,6 +109,7 @@ class SilentFaultWarningsTest {
                     List<Van> fleet() { return vans; }
                     List<Van> created() { return addresses.stream().map(each -> new Van()).toList(); }
                     List<Carrier> marked() { return marked; }
+                    @Journaled void hire() { listed.add(new Van()); List.of(1).forEach(each -> vans.add(new Van())); }
                     @Redundant(from = "listed") private Carrier byField;
                     @Redundant(from = "fleet") private Carrier byGetter;
                     @Redundant(from = "created") private Carrier a;
@@ -122,6 +123,18 @@ class SilentFaultWarningsTest {
     }
 
     @Test
+    void fixedInstancesOfADurablePool_areRejected_untilTheyAreEphemeral() throws Exception {
+        String fixed = FAULTS.replace("@Journaled void add(String address) { carriers.add(new Van(address)); }", "");
+
+        DeclaringProgram program = new DeclaringProgram(Way.AGENT, folder).build(fixed.formatted(""), List.of());
+        assertThat(program.run(false, "old"))
+                .doesNotStartWith("old")
+                .contains("Exception in thread", "pool Desk.carrier", "mark the field carriers @Ephemeral");
+
+        assertThat(build(fixed.formatted("@Ephemeral")).run(false, "new")).startsWith("new");
+    }
+
+    @Test
     void poolInstanceThatCannotBeSaved_failsTheCallWithTheFieldToMark() throws Exception {
         assertThat(build("""
                 interface Carrier { void book(); }
@@ -131,6 +144,7 @@ class SilentFaultWarningsTest {
                     @Redundant(from = "carriers") private Carrier carrier;
                     private int booked;
                     @Journaled void book() { System.out.println("ran"); booked++; }
+                    @Journaled void dismiss() { carriers.clear(); }
                     public static void main(String[] arguments) {
                         Desk desk = new Desk();
                         try { desk.book(); } catch (StateCaptureException e) { System.out.println(e.getMessage()); }
@@ -144,24 +158,31 @@ class SilentFaultWarningsTest {
 
     /** Kotlin compiles {@code val total by lazy} to the field {@code total$delegate}. */
     @Test
-    void lazyValues_areReportedOnlyInDurableState() throws Exception {
-        assertThat(warnings(WeaveCode.STATE_LAZY_EVALUATED, "lazy value (\\w+)\\.(\\S+),", """
+    void lazyValues_areRejectedOnlyBesideDurableStateThatMayChange() throws Exception {
+        List<String> problems = new Project(Way.BUILD, folder).module("""
+                package com.acme;
                 class Document { kotlin.Lazy<Integer> pages$delegate; }
-                class Invoice extends Document { kotlin.Lazy<Integer> total$delegate; }
+                class Invoice extends Document { final List<Integer> lines = null; kotlin.Lazy<Integer> total$delegate; }
                 interface Line {}
-                class Fee implements Line { kotlin.Lazy<Integer> tax$delegate; }
-                class Client { kotlin.Lazy<Integer> port$delegate; }
+                class Fee implements Line { int cents; kotlin.Lazy<Integer> tax$delegate; }
+                record Money(long cents, java.time.DayOfWeek day, java.math.BigDecimal rate) {}
+                class Fixed { final Money sum = null; final String unit = null; kotlin.Lazy<String> text$delegate; }
+                class Client { int calls; kotlin.Lazy<Integer> port$delegate; }
                 class RolledBack { int n; kotlin.Lazy<Integer> sum$delegate; @Checkpointed void run() { n++; } }
-                @Checkpointed public class Books {
+                @Checkpointed class Fees { private Line line; }
+                @Checkpointed class Books {
                     private final List<Invoice> invoices = new ArrayList<>();
-                    private Line line;
+                    private Fixed fixed;
                     private kotlin.Lazy<Integer> own$delegate;
                     private static kotlin.Lazy<Integer> shared$delegate;
                     private transient kotlin.Lazy<Integer> cache$delegate;
                     @Ephemeral private kotlin.Lazy<Integer> marked$delegate;
                     @Ephemeral private Client client;
-                }"""))
-                .containsExactlyInAnyOrder("Books own", "Invoice total", "Document pages", "Fee tax");
+                }""").problems();
+
+        assertThat(problems)
+                .map(each -> each.replaceFirst("ERROR .* lazy value (\\S+), .*with a getter", "$1"))
+                .containsExactlyInAnyOrder("Books.own", "Invoice.total", "Document.pages", "Fee.tax");
     }
 
     @Test

@@ -282,8 +282,13 @@ public final class Selection {
         Problems ofRules = new Problems();
         List<Applied> applied = lookup.policiesOf(method, impliedPolicy, ofRules);
         if (PolicyLookup.hasBody(method) && !promisesDurabilityOrAtomicity(new MethodPlan(method, applied))) {
-            // Warn if the method overrides a journaled or atomic method, and so loses a guarantee that it should keep.
-            problems.addAll(unapplied.ofOverriddenMethod(method));
+            // An override of a journaled or atomic method must not lose the guarantee on which its callers rely.
+            List<Problem> errors = unapplied.ofOverriddenMethod(method);
+            if (!errors.isEmpty()) {
+                problems.addAll(errors);
+                refused.add(Durability.refused(type, method, String.join("; ", errorLines(errors))));
+                return;
+            }
         }
         if (method.isSuspend()) {
             applied = withoutState(method, applied);

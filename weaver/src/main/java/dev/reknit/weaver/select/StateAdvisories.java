@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.function.Function;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The warnings about a class with state annotations that need the subtypes of its fields' types. None fails a build. */
+/** The findings about a class with state annotations that need the subtypes of its fields' types. */
 public final class StateAdvisories {
     private StateAdvisories() {}
 
     /**
-     * Returns the warnings for a class.
+     * Returns the findings for a class.
      *
      * @param subtypes returns the known direct subtypes of a type
      */

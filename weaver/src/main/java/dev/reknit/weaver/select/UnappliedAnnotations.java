@@ -134,7 +134,7 @@ final class UnappliedAnnotations {
     }
 
     /**
-     * Returns the warnings for a method that is neither journaled nor atomic, but overrides one that is, on which its
+     * Returns the errors for a method that is neither journaled nor atomic, but overrides one that is, on which its
      * callers rely. An explicit {@code @Checkpointed} on the override counts as intentional.
      */
     List<Problem> ofOverriddenMethod(MethodModel override) {
@@ -146,12 +146,11 @@ final class UnappliedAnnotations {
             Applied overridden = origins.findOnOverridden(guard, override);
             if (overridden != null) {
                 Problems found = new Problems();
-                found.warning(
-                        WeaveCode.ANNOTATION_NOT_APPLIED,
+                found.error(
                         new Subject(type, override, null, overridden.values(), index),
                         "not applied: it is on " + overridden.inheritedFrom()
                                 + ", which this overrides, so it does not cover the changes made here; annotate"
-                                + " this method, too");
+                                + " this method, too, or give it @Checkpointed if that is intended");
                 problems.addAll(found.all());
             }
         }

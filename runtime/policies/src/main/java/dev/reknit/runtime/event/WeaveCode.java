@@ -54,7 +54,6 @@ public enum WeaveCode implements Condition {
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
     METHOD_RETURNS_UNFINISHED_CALL("method returns a call or a response that is completed later"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
-    STATE_LAZY_EVALUATED("saving evaluates a lazy value"),
     STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),
     REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
     LIBRARY_UNWOVEN("named library is not woven"),

@@ -63,6 +63,7 @@ public final class DurableCheck {
         BoundFields.check(at, problems);
         Constants.check(at, state, problems);
         TransientFields.check(at, state, state, problems);
+        new MisusedMembers(at, new StateWrites(at.index()), problems).reject(state);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
@@ -11,45 +12,83 @@ import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Warns of the members of state classes that silently lose their usual meaning: the instances of a pool, Kotlin's lazy
- * values, and {@code readResolve}. Each is right in some applications, so none is rejected.
+ * Finds the members of state classes that would silently lose their usual meaning: the instances of a pool, Kotlin's
+ * lazy values, and {@code readResolve}. A use that is right in some applications gets only a warning.
  *
  * @param at the class with state annotations
  */
 public record MisusedMembers(Subject at, StateWrites writes, Problems problems) {
+    private static final String LAZY = "Lkotlin/Lazy;";
     private static final Pattern CLASS_IN_SIGNATURE = Pattern.compile("L([^;<]+)");
 
-    /** Checks the application's classes in the state of a durable class, except durable ones and Spring's beans. */
+    /** Rejects the members with which a durable class would give wrong results after a recovery. */
+    void reject(StateTypes state) {
+        forEachPoolSource(at.type(), (pool, source) -> {
+            if (!isChangedByAMethod(source)) {
+                problems.error(
+                        at,
+                        "saves the instances of the pool " + pool + ", so after a restart its calls would go to their"
+                                + " old addresses; mark the field " + source.name()
+                                + " @Ephemeral, or, if the instances are data, add them in a journaled method");
+            }
+        });
+        checkLazyValues(at.type());
+        parts(state).forEach(this::checkLazyValues);
+    }
+
+    /** Checks the parts of a durable class that {@link #reject} has accepted, now including the known subtypes. */
     public void checkSaved(StateTypes state) {
         Application application = Application.of(at.index(), at.type().name());
-        checkLazyValues(at.type());
-        for (String name : new TreeSet<>(state.declared())) {
-            ClassModel part = application.has(name) ? at.index().find(name).orElse(null) : null;
-            if (part != null
-                    && !DurableCheck.isDurable(new Subject(part, null, null, at.annotation(), at.index()))
-                    && !InjectedFields.isComponent(part)
-                    && !at.index().ephemerals().includes(name)
-                    && !new TypeVerdicts(at.types()).hasCodec(name)) {
-                checkPools(part);
-                checkLazyValues(part);
-                if (application.weaves(part)) {
-                    checkReadResolve(part);
-                }
+        for (ClassModel part : parts(state)) {
+            checkPools(part);
+            checkLazyValues(part);
+            if (application.weaves(part)) {
+                checkReadResolve(part);
             }
         }
     }
 
+    /** Returns the application's classes in a state, except durable ones and Spring's beans. */
+    private List<ClassModel> parts(StateTypes state) {
+        Application application = Application.of(at.index(), at.type().name());
+        return new TreeSet<>(state.declared())
+                .stream()
+                        .filter(application::has)
+                        .flatMap(name -> at.index().find(name).stream())
+                        .filter(part -> !DurableCheck.isDurable(new Subject(part, null, null, at.annotation(), at.index()))
+                                && !InjectedFields.isComponent(part)
+                                && !at.index().ephemerals().includes(part.name())
+                                && !new TypeVerdicts(at.types()).hasCodec(part.name()))
+                        .toList();
+    }
+
     /** Warns of each field of the state from which a pool of a class gets its instances. */
     public void checkPools(ClassModel type) {
+        forEachPoolSource(
+                type,
+                (pool, source) -> problems.warning(
+                        WeaveCode.STATE_HAS_POOL_INSTANCES,
+                        at,
+                        "treats the instances of the pool " + pool
+                                + " as state, so a rollback resets them, and a recovery replaces them with the"
+                                + " saved ones, including their addresses; mark the field " + source.name()
+                                + " @Ephemeral, unless the instances are data"));
+    }
+
+    /** Passes the name of each pool of a class, with each field of the state that has its instances. */
+    private void forEachPoolSource(ClassModel type, BiConsumer<String, FieldModel> action) {
         for (ClassModel declarer : at.index().withSuperclasses(type)) {
             for (FieldModel pool : declarer.fields()) {
                 String kind = Type.getType(pool.descriptor()).getInternalName();
@@ -60,15 +99,21 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
                         .flatMap(each ->
                                 sources(declarer, String.valueOf(each.values().get("from")), kind))
                         .filter(State::has)
-                        .forEach(source -> problems.warning(
-                                WeaveCode.STATE_HAS_POOL_INSTANCES,
-                                at,
-                                "treats the instances of the pool " + declarer.simpleName() + '.' + pool.name()
-                                        + " as state, so a rollback resets them, and a recovery replaces them with the"
-                                        + " saved ones, including their addresses; mark the field " + source.name()
-                                        + " @Ephemeral, unless the instances are data"));
+                        .forEach(source -> action.accept(declarer.simpleName() + '.' + pool.name(), source));
             }
         }
+    }
+
+    /** Returns whether code other than a constructor assigns a field of the durable class, or changes its contents. */
+    private boolean isChangedByAMethod(FieldModel field) {
+        return at.index().withSuperclasses(at.type()).stream()
+                .flatMap(each -> writes.accessesIn(each).entrySet().stream())
+                .filter(method -> !method.getKey().startsWith("<init>"))
+                .flatMap(method -> method.getValue().stream())
+                .filter(each -> each.use.isField()
+                        ? each.isWrite() || each.isElementWritten
+                        : StateWrites.isJdkMutator(each.use))
+                .anyMatch(each -> ('.' + field.name()).equals(writes.pathOf(each)));
     }
 
     /** Returns the field that {@code from} names, or the fields with instances that the method of that name reads. */
@@ -96,21 +141,46 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
                 .anyMatch(each -> at.types().is(each.group(1), kind));
     }
 
-    /** The serialized form of a {@code kotlin.Lazy} is its value. */
+    /**
+     * The serialized form of a {@code kotlin.Lazy} is its value, so the first commit computes it. That is right only if
+     * the data from which it is computed cannot change.
+     */
     private void checkLazyValues(ClassModel type) {
         for (ClassModel declarer : at.index().withSuperclasses(type)) {
             for (FieldModel each : declarer.fields()) {
-                if (each.descriptor().equals("Lkotlin/Lazy;") && State.has(each)) {
-                    problems.warning(
-                            WeaveCode.STATE_LAZY_EVALUATED,
+                if (each.descriptor().equals(LAZY) && State.has(each) && mayChange(type, new HashSet<>())) {
+                    problems.error(
                             at,
                             "saves the lazy value " + declarer.simpleName() + '.'
                                     + each.name().replace("$delegate", "")
-                                    + ", which computes it at the first commit instead of the first read; replace"
-                                    + " \"by lazy\" with a getter, unless the value depends only on immutable data");
+                                    + ", which the first commit would compute from data that may still change; replace"
+                                    + " \"by lazy\" with a getter");
                 }
             }
         }
+    }
+
+    /** Returns whether a class has state that may change, apart from its lazy values and the classes already seen. */
+    private boolean mayChange(ClassModel type, Set<String> seen) {
+        return seen.add(type.name())
+                && at.index().withSuperclasses(type).stream()
+                        .flatMap(each -> each.fields().stream())
+                        .filter(each -> State.has(each) && !each.descriptor().equals(LAZY))
+                        .anyMatch(each -> !each.isFinal() || mayChange(Type.getType(each.descriptor()), seen));
+    }
+
+    private boolean mayChange(Type declared, Set<String> seen) {
+        if (declared.getSort() != Type.OBJECT) {
+            return declared.getSort() == Type.ARRAY;
+        }
+        String name = declared.getInternalName();
+        if (new TypeVerdicts(at.types()).ofCapture(name).kind() == CapturableTypes.Kind.SHARED) {
+            return false;
+        }
+        ClassModel type = at.index().find(name).orElse(null);
+        return type == null
+                || ((type.access() & Opcodes.ACC_ENUM) == 0
+                        && (TypeVerdicts.isPlatform(name) || (type.access() & Opcodes.ACC_ABSTRACT) != 0 || mayChange(type, seen)));
     }
 
     private void checkReadResolve(ClassModel type) {

@@ -59,9 +59,10 @@ final class JournaledCases {
 
     static class Heir extends Base<String> {
         @Override
-        @Expect("warning: @Journaled: not applied: it is on"
+        @Expect("error: @Journaled: not applied: it is on"
                 + " dev.reknit.weaver.check.cases.JournaledCases$Base.save(Object), which this overrides, so"
-                + " it does not cover the changes made here; annotate this method, too")
+                + " it does not cover the changes made here; annotate this method, too, or give it"
+                + " @Checkpointed if that is intended")
         void save(String value) {}
 
         @Override

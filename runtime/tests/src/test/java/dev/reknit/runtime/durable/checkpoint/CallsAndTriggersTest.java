@@ -212,6 +212,7 @@ class CallsAndTriggersTest {
 
         /** Not journaled, but calls a journaled method. */
         @Override
+        @Checkpointed
         public void put(Object key, @Nullable Object value) {
             super.put(key, (Long) Objects.requireNonNull(value) + 1);
         }
