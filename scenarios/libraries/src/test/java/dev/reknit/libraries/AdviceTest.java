@@ -131,7 +131,8 @@ class AdviceTest {
                     "Coded",
                     RULE + "final Rule rule = () -> 2;",
                     "ERROR|Coded.rule is set to a lambda|use an object of a named class",
-                    RULE + "record Two() implements Rule { public int add() { return 2; } } final Rule rule = new Two();",
+                    RULE
+                            + "record Two() implements Rule { public int add() { return 2; } } final Rule rule = new Two();",
                     "4"),
             new Case(
                     "Formed",

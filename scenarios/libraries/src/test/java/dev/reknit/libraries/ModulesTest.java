@@ -314,7 +314,8 @@ class ModulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"EFFECTS", "CALLS"})
     @SlowExcept(1)
-    void transientSecretOfAnotherModule_failsTheBuild_andIsNotStoredOnceThatModuleIsState(String mode) throws Exception {
+    void transientSecretOfAnotherModule_failsTheBuild_andIsNotStoredOnceThatModuleIsState(String mode)
+            throws Exception {
         String order = ORDER.replace("private boolean paid;", "private boolean paid; private transient String token;")
                 .replace("paid = true;", "paid = true; token = \"open sesame\";");
         String shop = SHOP.replace("@Checkpointed", "@Checkpointed(journal = JournalMode." + mode + ")")
@@ -324,7 +325,8 @@ class ModulesTest {
                 .asString()
                 .contains("ERROR", "transient fields are state (token)", "state = true");
 
-        Project advised = new Project(BUILD, folder).module(true, order).module(shop).unverified();
+        Project advised =
+                new Project(BUILD, folder).module(true, order).module(shop).unverified();
         assertThat(advised.problems()).isEmpty();
         assertThat(advised.run(MAIN)).containsExactly(FIRST);
         for (Path each : Program.files(folder.resolve("reknit-store"))) {

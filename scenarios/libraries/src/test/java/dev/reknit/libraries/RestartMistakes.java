@@ -193,7 +193,10 @@ final class RestartMistakes {
                             replace("(int n) { }", "(int n) { " + EQUAL + " }"),
                             "set reknit.store.default.acceptLoss = com.acme.Self",
                             "1",
-                            replace("@Checkpointed", option("-Dreknit.store.default.acceptLoss=com.acme.Self") + accepted("RECOVERY_ENTRIES_DROPPED") + "@Checkpointed")),
+                            replace(
+                                    "@Checkpointed",
+                                    option("-Dreknit.store.default.acceptLoss=com.acme.Self")
+                                            + accepted("RECOVERY_ENTRIES_DROPPED") + "@Checkpointed")),
                     upgrade(
                             "Diverged",
                             REFUSING,
@@ -293,7 +296,11 @@ final class RestartMistakes {
                                     """ + STEP)
                                     .replace("data.step();", "data.send(); Data.delivered.acquire(2); data.step();")
                                     .replace("@Checkpointed static", "@Checkpointed(" + CALLS + ") static"),
-                            replace("mail", "letters", "final Outbox<String> letters", "@FormerNames(\"mail\") final Outbox<String> letters"),
+                            replace(
+                                    "mail",
+                                    "letters",
+                                    "final Outbox<String> letters",
+                                    "@FormerNames(\"mail\") final Outbox<String> letters"),
                             "give the field its old name",
                             "2",
                             replace("@FormerNames(\"mail\") ", "", "letters", "mail")),

@@ -71,8 +71,7 @@ class SilentFaultWarningsTest {
     void agent_logsTheWarnings_andTheAdviceForPoolsHelps() throws Exception {
         DeclaringProgram program = new DeclaringProgram(Way.AGENT, folder).build(FAULTS.formatted(""), List.of());
         assertThat(program.run(false, "old")).startsWith("old");
-        assertThat(program.log())
-                .contains("STATE_HAS_POOL_INSTANCES", "STATE_READ_RESOLVE_IGNORED");
+        assertThat(program.log()).contains("STATE_HAS_POOL_INSTANCES", "STATE_READ_RESOLVE_IGNORED");
 
         program.build(FAULTS.formatted("@Ephemeral"), List.of());
 

@@ -82,7 +82,8 @@ class StartsTest {
         try (PostgresServer server = new PostgresServer("fsync=off");
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement();
-                FileSystem dump = FileSystems.newFileSystem(Path.of("src/test/resources/a7a41f09-starts-database.zip"))) {
+                FileSystem dump =
+                        FileSystems.newFileSystem(Path.of("src/test/resources/a7a41f09-starts-database.zip"))) {
             statement.execute(Files.readString(dump.getPath("tables.sql")));
             statement.execute("update public.reknit_lease set expires = 1 where expires between 1 and 9e12");
             Files.write(

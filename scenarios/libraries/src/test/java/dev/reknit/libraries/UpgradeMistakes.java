@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /** The changes of a class that recovery reports, with their remedies. */
 final class UpgradeMistakes {
     /** Has a field that no other class of the shared store has. */
-    private static final String TALLY = "int tally; Object show() { return tally; } @Journaled void step() { tally++; }";
+    private static final String TALLY =
+            "int tally; Object show() { return tally; } @Journaled void step() { tally++; }";
 
     private static final String RECOVER_FINALS = "recoverFinals = true";
     private static final String DISCARDS = Edits.accepted("RECOVERY_FINAL_OBJECT_REPLACED");
@@ -293,7 +294,8 @@ final class UpgradeMistakes {
                     afterUpgrade(
                             "Rewritten",
                             caller("data.step();", TALLY.replace("tally", "before")),
-                            caller("data.step();", TALLY.replace("tally", "after")).replace("Data", "Info"),
+                            caller("data.step();", TALLY.replace("tally", "after"))
+                                    .replace("Data", "Info"),
                             "RECOVERY_CLASS_UNCLAIMED|Self$Data|@FormerNames",
                             "2",
                             caller("data.step();", "@FormerNames(\"before\") " + TALLY.replace("tally", "after"))

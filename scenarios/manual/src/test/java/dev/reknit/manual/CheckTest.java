@@ -3,7 +3,6 @@ package dev.reknit.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.cli.Reknit;
@@ -248,11 +247,14 @@ class CheckTest {
             })
     void changedName_isRejected_andResolvedByTheAdvice(String head) throws Exception {
         String type = head.contains("Depot") ? "[[Stock|Depot]]" : "Stock";
-        String source = head + " { int n; @Journaled int add() { return ++n; } }"
-                + " class Main { Main() { if (new " + type + "().add() != [[1|2]]) { throw new AssertionError(); } } }";
+        String source = head + " { int n; @Journaled int add() { return ++n; } }" + " class Main { Main() { if (new "
+                + type + "().add() != [[1|2]]) { throw new AssertionError(); } } }";
         deploy(source);
         Build forgotten = version(source.replace("ADVICE", ""), 2);
-        assertThat(check(forgotten.woven()).failures()).singleElement().asString().startsWith("unclaimed:");
+        assertThat(check(forgotten.woven()).failures())
+                .singleElement()
+                .asString()
+                .startsWith("unclaimed:");
 
         Throwable rejection = catchThrowable(() -> forgotten.run(Map.of("folder", store.toString())));
 
@@ -263,7 +265,8 @@ class CheckTest {
 
     @Test
     void newClassBesideARemovedOne_startsIfItIsUnrelated_orTheLossIsAccepted() throws Exception {
-        deploy("@Checkpointed class A { int n; @Journaled void add() { n++; } } class Main { Main() { new A().add(); } }");
+        deploy(
+                "@Checkpointed class A { int n; @Journaled void add() { n++; } } class Main { Main() { new A().add(); } }");
         String next = "@Checkpointed class B { int [[m|n]]; } class Main { Main() { new B(); } }";
 
         version(next, 1).run(Map.of("folder", store.toString()));

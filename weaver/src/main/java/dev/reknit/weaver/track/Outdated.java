@@ -177,7 +177,8 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                 continue;
             }
             String whyUnsaveable = UnwovenClasses.whyUnsaveable(part, index);
-            List<String> transients = index.origin(part.name()).isJar() ? UnwovenClasses.savedTransients(part, index) : List.of();
+            List<String> transients =
+                    index.origin(part.name()).isJar() ? UnwovenClasses.savedTransients(part, index) : List.of();
             if (whyUnsaveable != null) {
                 if (isDependency(part) && UnwovenClasses.isRejectedAtRunTime(part, index)) {
                     continue; // The state may have no such object.

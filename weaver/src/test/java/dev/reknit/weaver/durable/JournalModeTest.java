@@ -41,9 +41,7 @@ class JournalModeTest {
     private static final DurableLoader LOADER = new DurableLoader(Modes.class, UnaryOperator.identity());
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"Unreplayable", "Tokens", "MoreTokens", "Strict", "Indexed", "Ordinary"
-            })
+    @ValueSource(strings = {"Unreplayable", "Tokens", "MoreTokens", "Strict", "Indexed", "Ordinary"})
     void classThatRequestsNoReplay_logsEffects_withoutProblems(String name) throws Exception {
         assertThat(report(name).problems()).isEmpty();
         assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
@@ -52,11 +50,7 @@ class JournalModeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "Calls, journal = CALLS",
-        "BelowCalls, Modes$Calls",
-        "Clustered, Replicated"
-    })
+    @CsvSource({"Calls, journal = CALLS", "BelowCalls, Modes$Calls", "Clustered, Replicated"})
     void classThatRequestsReplay_logsCalls_withTheReason(String name, String reason) throws Exception {
         assertThat(report(name).durable().callsReason()).contains(reason);
         assertThat(LOADER.nested(name).getDeclaredFields())
@@ -68,12 +62,18 @@ class JournalModeTest {
     void classWhoseStateMayBeUnsaveable_logsEffects_withAWarning(String name, String field) throws Exception {
         assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
         assertThat(report(name).problems())
-                .anyMatch(each -> each.code() == WeaveCode.STATE_MAY_BE_UNSAVEABLE && each.line().contains(field))
+                .anyMatch(each -> each.code() == WeaveCode.STATE_MAY_BE_UNSAVEABLE
+                        && each.line().contains(field))
                 .noneMatch(each -> each.severity() == Problem.Severity.ERROR);
     }
 
     @ParameterizedTest
-    @CsvSource({"EffectsBelowCalls, journal = EFFECTS", "StoresArguments, argument 1", "ReplaysArguments, argument 1", "Scheduled, Scheduled.task is set to a lambda"})
+    @CsvSource({
+        "EffectsBelowCalls, journal = EFFECTS",
+        "StoresArguments, argument 1",
+        "ReplaysArguments, argument 1",
+        "Scheduled, Scheduled.task is set to a lambda"
+    })
     void impossibleRequest_isAnError(String name, String place) throws Exception {
         assertThat(report(name).problems())
                 .anyMatch(each ->

@@ -533,7 +533,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public Set<String> acceptedLosses(String name, @Nullable ClassLoader loader) {
-        return Set.copyOf(List.of(settings(name, loader).text(ACCEPT_LOSS, "").strip().split("\\s*,\\s*", -1)));
+        return Set.copyOf(
+                List.of(settings(name, loader).text(ACCEPT_LOSS, "").strip().split("\\s*,\\s*", -1)));
     }
 
     /**

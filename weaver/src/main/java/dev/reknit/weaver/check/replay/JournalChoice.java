@@ -123,7 +123,9 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
                 .isPresent()) {
             return "the class is @Replicated";
         }
-        return durable.index().annotation(durable.type(), Marks.REDUNDANT).isPresent() ? "the class is @Redundant" : null;
+        return durable.index().annotation(durable.type(), Marks.REDUNDANT).isPresent()
+                ? "the class is @Redundant"
+                : null;
     }
 
     /** Returns the choice to log calls if a durable superclass logs them; otherwise effects. */
@@ -147,8 +149,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
         if (choice.logsEffects()) {
             return EFFECTS;
         }
-        return new JournalChoice(
-                "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason());
+        return new JournalChoice("its superclass " + parent.binaryName() + " logs calls, as " + choice.reason());
     }
 
     /** Returns the classes whose fields are saved with the durable class, sorted by name. */

@@ -67,10 +67,11 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
                 .stream()
                         .filter(application::has)
                         .flatMap(name -> at.index().find(name).stream())
-                        .filter(part -> !DurableCheck.isDurable(new Subject(part, null, null, at.annotation(), at.index()))
-                                && !InjectedFields.isComponent(part)
-                                && !at.index().ephemerals().includes(part.name())
-                                && !new TypeVerdicts(at.types()).hasCodec(part.name()))
+                        .filter(part ->
+                                !DurableCheck.isDurable(new Subject(part, null, null, at.annotation(), at.index()))
+                                        && !InjectedFields.isComponent(part)
+                                        && !at.index().ephemerals().includes(part.name())
+                                        && !new TypeVerdicts(at.types()).hasCodec(part.name()))
                         .toList();
     }
 
@@ -180,7 +181,9 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
         ClassModel type = at.index().find(name).orElse(null);
         return type == null
                 || ((type.access() & Opcodes.ACC_ENUM) == 0
-                        && (TypeVerdicts.isPlatform(name) || (type.access() & Opcodes.ACC_ABSTRACT) != 0 || mayChange(type, seen)));
+                        && (TypeVerdicts.isPlatform(name)
+                                || (type.access() & Opcodes.ACC_ABSTRACT) != 0
+                                || mayChange(type, seen)));
     }
 
     private void checkReadResolve(ClassModel type) {

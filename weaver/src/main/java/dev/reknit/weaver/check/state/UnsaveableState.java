@@ -100,7 +100,8 @@ final class UnsaveableState extends MethodVisitor {
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         holdsLambda = bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory");
-        isComparator = descriptor.endsWith(")Ljava/util/Comparator;") || descriptor.endsWith(")Ljava/time/InstantSource;");
+        isComparator =
+                descriptor.endsWith(")Ljava/util/Comparator;") || descriptor.endsWith(")Ljava/time/InstantSource;");
     }
 
     @Override

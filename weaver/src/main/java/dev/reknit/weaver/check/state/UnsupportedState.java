@@ -101,7 +101,11 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
             for (String field : UnsaveableState.fieldsOf(type, isDurable, durable.index())) {
                 String remedy = "use an object of a named class, or, if the field holds no data, make it @Ephemeral";
                 to.add(report.inField(
-                        type, field, "is set to a lambda, which cannot be saved", remedy, /* holdsCollection= */ false));
+                        type,
+                        field,
+                        "is set to a lambda, which cannot be saved",
+                        remedy,
+                        /* holdsCollection= */ false));
             }
         }
     }

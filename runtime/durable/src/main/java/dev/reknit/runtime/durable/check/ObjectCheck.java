@@ -109,7 +109,8 @@ final class ObjectCheck {
             report(Effect.UNREAD, ReadDifferences.describeCollapsed(read.loader().collapsed));
         }
         for (Difference rejection : loss.rejections(read.loader())) {
-            found.removeIf(each -> each.effect() == Effect.UNREAD && each.subject().equals(rejection.subject()));
+            found.removeIf(
+                    each -> each.effect() == Effect.UNREAD && each.subject().equals(rejection.subject()));
             found.add(rejection);
         }
     }

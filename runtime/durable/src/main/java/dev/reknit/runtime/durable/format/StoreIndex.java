@@ -333,8 +333,9 @@ public final class StoreIndex implements StoredClasses {
     @Override
     public @Nullable Descriptor describe(String name) {
         Identity singleton = new Identity(name, null);
-        List<Identity> sample =
-                mayHaveState(singleton) ? List.of(singleton) : after(singleton, 1, each -> each.name().equals(name));
+        List<Identity> sample = mayHaveState(singleton)
+                ? List.of(singleton)
+                : after(singleton, 1, each -> each.name().equals(name));
         if (sample.isEmpty()) {
             return null;
         }

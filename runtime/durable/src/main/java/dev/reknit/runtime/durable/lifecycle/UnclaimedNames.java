@@ -109,7 +109,8 @@ public final class UnclaimedNames {
             try {
                 Class<?> type = CLASS_NAME.matcher(each).matches() ? Class.forName(each, false, loader) : null;
                 if (type != null && MissingWeaving.isUnwovenDurable(type)) {
-                    environment.publish(StoreCode.RECOVERY_CLASS_NOT_WOVEN.at(store, each, MissingWeaving.remedy(List.of(type))));
+                    environment.publish(
+                            StoreCode.RECOVERY_CLASS_NOT_WOVEN.at(store, each, MissingWeaving.remedy(List.of(type))));
                 }
             } catch (ClassNotFoundException | LinkageError absent) {
                 // The missing class is reported when a class that is new to the store constructs its first object.

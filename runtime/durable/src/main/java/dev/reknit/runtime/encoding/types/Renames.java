@@ -40,7 +40,9 @@ public final class Renames {
             return List.of();
         }
         Serializer now = resolved.serializer(types);
-        if (!(now instanceof SaveableSerializer || now instanceof RecordSerializer || now instanceof FieldsSerializer)) {
+        if (!(now instanceof SaveableSerializer
+                || now instanceof RecordSerializer
+                || now instanceof FieldsSerializer)) {
             return List.of();
         }
         // A field that the class still declares, as transient or ephemeral, is dropped on purpose.

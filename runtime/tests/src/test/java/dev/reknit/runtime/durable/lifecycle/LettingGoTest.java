@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
-import dev.reknit.runtime.durable.Box;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Stock;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.durable.checkpoint.TriggersTest;
 import dev.reknit.runtime.event.CheckpointEvent;
-import dev.reknit.runtime.event.Events;
-import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.scenario.Garbage;
 import dev.reknit.runtime.store.FolderStore;

@@ -8,7 +8,6 @@ import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
-import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.StoreCode;
