@@ -121,6 +121,15 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
         return index.origin(part.name()).kind() == Origin.Kind.DEPENDENCY;
     }
 
+    /**
+     * Returns whether a class is known to be the user's own. The agent cannot tell that of another jar or folder, and an
+     * exclusion is the way to declare a library that keeps its data in transient fields.
+     */
+    private boolean isOfProject(ClassModel part) {
+        Origin origin = index.origin(part.name());
+        return origin.equals(Origin.MODULE) || origin.equals(Origin.OWN);
+    }
+
     // ---- outdated parts
 
     /** Returns the binary names of the classes whose instances may be stored, as they are known now. */
@@ -164,8 +173,8 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
     // ---- parts that stay unwoven
 
     /**
-     * Returns an error for each unwoven part that cannot be saved, and a warning for each in a jar whose transient
-     * fields are saved. Returns nothing if the runtime may treat the parts otherwise, as beans or through a codec.
+     * Returns an error for each unwoven part that cannot be saved, and a warning for each that may be a library's,
+     * and whose transient fields are saved. Returns nothing if the runtime may treat the parts otherwise, as beans or through a codec.
      */
     private List<Failure> wronglySavedLibraryParts(Set<String> stored) {
         List<Failure> found = new ArrayList<>();
@@ -178,7 +187,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             }
             String whyUnsaveable = UnwovenClasses.whyUnsaveable(part, index);
             List<String> transients =
-                    index.origin(part.name()).isJar() ? UnwovenClasses.savedTransients(part, index) : List.of();
+                    isDependency(part) || isOfProject(part) ? List.of() : UnwovenClasses.savedTransients(part, index);
             if (whyUnsaveable != null) {
                 if (isDependency(part) && UnwovenClasses.isRejectedAtRunTime(part, index)) {
                     continue; // The state may have no such object.
@@ -193,10 +202,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
         return found.isEmpty() || !possibleBeans().isEmpty() || hasCodecs() ? List.of() : found;
     }
 
-    /**
-     * Returns an error for each unwoven class of the application whose transient fields would be stored. The agent
-     * cannot tell whether a jar is the application's, and a library may keep its data in such fields.
-     */
+    /** Returns an error for each unwoven class of the project whose transient fields would be stored. */
     private List<Failure> ownPartsWithStoredTransients(Set<String> stored, Subtypes subtypes) {
         Set<String> saved = new TreeSet<>(stored);
         for (ClassModel bean : possibleBeans()) {
@@ -208,8 +214,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             if (part != null
                     && (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) == 0
                     && isLibrary.test(part.name())
-                    && !isDependency(part)
-                    && !index.origin(part.name()).isJar()) {
+                    && isOfProject(part)) {
                 List<String> transients = UnwovenClasses.savedTransients(part, index);
                 if (!transients.isEmpty() && !UnwovenClasses.hasCodec(part, index)) {
                     found.add(transientsAreState(Severity.ERROR, part, transients));

@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.format.StoredClasses;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +25,21 @@ record SharedClasses(VersionedStore store) implements StoredClasses {
         for (Member each : store.samples()) {
             if (each.name().equals(name)) {
                 try (Store files = store.peek(each)) {
-                    Descriptor found = files == null
-                            ? null
-                            : new StoreIndex(files)
-                                    .build(file -> {}, (position, type, data) -> {})
-                                    .describe(name);
+                    Descriptor found = files == null ? null : describe(name, files);
                     return found != null ? found : RootDescriptor.unknown(name);
                 }
             }
         }
         return null;
+    }
+
+    private static @Nullable Descriptor describe(String name, Store files) {
+        try {
+            return new StoreIndex(files)
+                    .build(file -> {}, (position, type, data) -> {})
+                    .describe(name);
+        } catch (StoreException unreadable) {
+            return null; // A damaged object, or the key of another application, must not keep this class from starting.
+        }
     }
 }

@@ -215,7 +215,7 @@ class KeysOfObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keysThatHaveBecomeEqual_areRejectedOnRequest(boolean ofMap) {
+    void keysThatHaveBecomeEqual_areRejected(boolean ofMap) {
         try (World ignored = new World(disk)) {
             People people = new People();
             Person first = new Person(1);
@@ -234,7 +234,7 @@ class KeysOfObjectsTest {
             assertThatThrownBy(People::new)
                     .isInstanceOf(StateRecoveryException.class)
                     .hasMessageContaining(ofMap ? "HashMap" : "HashSet")
-                    .hasMessageContaining("that were distinct when saved are equal now");
+                    .hasMessageContaining("keys are equal now");
         }
     }
 
