@@ -32,6 +32,12 @@ class RenamedObjectsTest {
                     .hasMessageContaining("@Checkpointed(name = \"tally\")");
             assertThatThrownBy(() -> type.getMethod("sum").invoke(found))
                     .hasCauseInstanceOf(StateRecoveryException.class);
+
+            // Nor does a member load a state whose field it has renamed without saying so.
+            assertThatThrownBy(() -> cluster.member("c")
+                            .make(IntUnaryOperator.class, "CarelessTally", "ann")
+                            .applyAsInt(1))
+                    .hasStackTraceContaining("@FormerNames(\"sum\")");
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.durable.changes.ClosedParts;
+import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
@@ -517,6 +518,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         allowChanges(); // Methods with @AfterRecovery may write.
         try {
             decoding.fill(self, image.root());
+            new DataLoss(type, environment).check(decoding.loader(), /* failure= */ null);
             Settling.recovered(self);
         } finally {
             rejectChanges();
