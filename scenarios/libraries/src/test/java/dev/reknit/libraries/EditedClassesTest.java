@@ -169,6 +169,7 @@ class EditedClassesTest {
                 .singleElement()
                 .asString()
                 .contains("fields=visible, watchers fix");
+        first.options("-Dreknit.store.default.acceptLoss=com.acme.app.User.note");
         assertThat(first.runDespiteErrors(MAIN).get(2))
                 .as("the erased password")
                 .isEqualTo("null");

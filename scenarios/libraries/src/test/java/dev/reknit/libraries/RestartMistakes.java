@@ -317,7 +317,9 @@ final class RestartMistakes {
                             MERGED,
                             "to continue with the other, give the class @Checkpointed(name = \"com.acme.Self$Old\")",
                             "12",
-                            replace("@Checkpointed", "@Checkpointed(name = \"com.acme.Self$Old\")")),
+                            replace(
+                                    "@Checkpointed",
+                                    accepted("RECOVERY_CLASS_UNCLAIMED") + "@Checkpointed(name = \"com.acme.Self$Old\")")),
                     upgrade(
                             "Referring",
                             plain("""

@@ -29,7 +29,7 @@ class StoredChoicesTest {
                     System.out.println(new Accounts().register("password of " + arguments[0]));
                     try {
                         System.out.println(new Failures().add());
-                    } catch (StateCaptureException rejected) {
+                    } catch (StateRecoveryException rejected) {
                         System.out.println(rejected.getMessage());
                     }
                     Runtime.getRuntime().halt(0);

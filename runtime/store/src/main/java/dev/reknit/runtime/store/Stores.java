@@ -533,8 +533,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public Set<String> acceptedLosses(String name, @Nullable ClassLoader loader) {
-        return Set.copyOf(
-                List.of(settings(name, loader).text(ACCEPT_LOSS, "").strip().split("\\s*,\\s*", -1)));
+        // Not redirected, since the property also applies to a check or a test of a copy of the store.
+        StoreSettings settings = new StoreSettings(name, "", words(loader), loader, environment.configuration());
+        return Set.copyOf(List.of(settings.text(ACCEPT_LOSS, "").strip().split("\\s*,\\s*", -1)));
     }
 
     /**

@@ -9,10 +9,8 @@ import dev.reknit.runtime.encoding.types.Difference.Effect;
 import java.lang.reflect.Field;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -113,10 +111,7 @@ public final class Renames {
         if (former == Object.class || current == Object.class) {
             return former == current;
         }
-        return former.isAssignableFrom(current)
-                || current.isAssignableFrom(former)
-                || Stream.of(Collection.class, Map.class)
-                        .anyMatch(each -> each.isAssignableFrom(former) && each.isAssignableFrom(current));
+        return former.isAssignableFrom(current) || current.isAssignableFrom(former);
     }
 
     private static boolean isFloating(char letter) {

@@ -11,10 +11,9 @@ import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A start that would leave stored data behind is rejected, until the user says what has happened. */
@@ -35,11 +34,11 @@ class RenamesTest {
         }
     }
 
-    /** The next version of {@link Original}, whose field has another name and another kind of collection. */
+    /** The next version of {@link Original}, whose field has another name and a more general type. */
     @Checkpointed(name = "shelf")
     @FormerNames(TEST + "$Original")
     static final class Renamed {
-        private final Set<String> titles = new HashSet<>();
+        private final Collection<String> titles = new ArrayList<>();
 
         @Journaled
         void add(String title) {
