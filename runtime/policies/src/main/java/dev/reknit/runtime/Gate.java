@@ -138,8 +138,8 @@ public final class Gate {
      * @param slots how many admissions the woven code calls on the fast path; 0 if the weaver found that no policy
      *     needs to see a first attempt that succeeds
      */
-    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
-        return of(new GuardTarget.Named(lookup, name, descriptor, /* isWrapper= */ slots > 0), slots);
+    public static Gate create(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
+        return create(new GuardTarget.Named(lookup, name, descriptor, /* isWrapper= */ slots > 0), slots);
     }
 
     /** Creates the gate of any target; see {@link #create(MethodHandles.Lookup, String, String, int)}. */

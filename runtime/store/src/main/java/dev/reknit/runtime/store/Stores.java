@@ -40,6 +40,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static final String ON_FAILURE = "onFailure";
     private static final String JOIN = "joinTransactions";
     private static final String SKIP_ENTRIES = "skipEntries";
+    private static final String ACCEPT_LOSS = "acceptLoss";
     private static final List<String> SHIPPING_KEYS =
             List.of("ship.to", "ship.every", "ship.maxLoss", "ship.timeout", "ship.quorum", "ship.lease");
     private static final String NEEDS_SHIPPING =
@@ -493,7 +494,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
         TreeSet<String> words =
-                new TreeSet<>(List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, "maxLogBytes", "cacheBytes", "cacheIdle"));
+                new TreeSet<>(List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, ACCEPT_LOSS, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }
@@ -518,6 +519,18 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             }
         }
         return positions;
+    }
+
+    /**
+     * Returns the stored names of classes and fields in {@code reknit.store.<name>.acceptLoss}.
+     *
+     * @param loader whose {@code reknit.properties} counts, too
+     * @hidden Internal; not part of the API.
+     */
+    public Set<String> acceptedLosses(String name, @Nullable ClassLoader loader) {
+        // Not redirected, since the property also applies to a check or a test of a copy of the store.
+        StoreSettings settings = new StoreSettings(name, "", words(loader), loader, environment.configuration());
+        return Set.copyOf(List.of(settings.text(ACCEPT_LOSS, "").strip().split("\\s*,\\s*", -1)));
     }
 
     /**

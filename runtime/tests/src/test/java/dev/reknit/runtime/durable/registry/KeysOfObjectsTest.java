@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
@@ -60,7 +61,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    @Checkpointed(name = "people", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "people", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class People {
         private final List<Person> all = new ArrayList<>();
     }
@@ -192,7 +193,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    @Checkpointed(name = "nodes", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "nodes", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Nodes {
         private final List<Node> all = new ArrayList<>();
     }
@@ -214,7 +215,7 @@ class KeysOfObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keysThatHaveBecomeEqual_areRejectedOnRequest(boolean ofMap) {
+    void keysThatHaveBecomeEqual_areRejected(boolean ofMap) {
         try (World ignored = new World(disk)) {
             People people = new People();
             Person first = new Person(1);
@@ -233,7 +234,7 @@ class KeysOfObjectsTest {
             assertThatThrownBy(People::new)
                     .isInstanceOf(StateRecoveryException.class)
                     .hasMessageContaining(ofMap ? "HashMap" : "HashSet")
-                    .hasMessageContaining("that were distinct when saved are equal now");
+                    .hasMessageContaining("keys are equal now");
         }
     }
 
@@ -275,7 +276,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    @Checkpointed(name = "site", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "site", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
     static final class Site {
         private final List<Article> articles = new ArrayList<>();
         private Map<Tag, Integer> ranks = new HashMap<>();
@@ -376,13 +377,20 @@ class KeysOfObjectsTest {
     }
 
     @Test
-    void keysThatANewComparatorConsidersEqual_areReported() {
+    void keysThatANewComparatorConsidersEqual_areRejected_untilTheLossIsAccepted() {
         try (World ignored = new World(disk)) {
             Words words = new Words(false);
             words.all.addAll(List.of("a", "A"));
             Checkpoints.checkpoint(words);
         }
         try (World world = new World(disk)) {
+            assertThatThrownBy(() -> new Words(true))
+                    .isInstanceOf(StateRecoveryException.class)
+                    .hasMessageContainingAll("java.util.TreeSet", "reknit.store.default.acceptLoss = words");
+            assertThat(new Words(false).all).hasSize(2);
+        }
+        try (World world = new World(disk)) {
+            world.environment().configuration().set("reknit.store.default.acceptLoss", "words");
             assertThat(new Words(true).all).hasSize(1);
             assertThat(world.value(StoreCode.RECOVERY_ENTRIES_DROPPED, "collections"))
                     .isEqualTo("java.util.TreeSet");
@@ -412,7 +420,7 @@ class KeysOfObjectsTest {
     }
 
     @Test
-    void recordsThatAnImmutableCollectionMerges_areReported() {
+    void recordsThatAnImmutableCollectionMerges_areRejected() {
         try (World ignored = new World(disk)) {
             Labels labels = new Labels();
             labels.set = Set.of(new Label("a"), new Label("A"));
@@ -420,10 +428,8 @@ class KeysOfObjectsTest {
             Checkpoints.checkpoint(labels);
         }
         Label.ignoresCase = true;
-        try (World world = new World(disk)) {
-            assertThat(new Labels().set).hasSize(1);
-            assertThat(world.value(StoreCode.RECOVERY_ENTRIES_DROPPED, "collections"))
-                    .isEqualTo("java.util.Map.of, java.util.Set.of");
+        try (World ignored = new World(disk)) {
+            assertThatThrownBy(Labels::new).hasMessageContaining("java.util.Map.of, java.util.Set.of");
         } finally {
             Label.ignoresCase = false;
         }
