@@ -71,7 +71,7 @@ class PackageRuleTest {
     @ParameterizedTest
     @MethodSource("ways")
     void addedAndReplacedFields_ofAnotherJar_areRecovered(Way way) throws Exception {
-        String first = USER.replace("private int", "private String fax = \"7\"; private int");
+        String first = USER.replace("private int", "private long fax = 7; private int");
         String second = USER.replace(
                         "private int",
                         "final List<String> tags = new ArrayList<>(); private String phone;"
