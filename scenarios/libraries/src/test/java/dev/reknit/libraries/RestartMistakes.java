@@ -319,7 +319,8 @@ final class RestartMistakes {
                             "12",
                             replace(
                                     "@Checkpointed",
-                                    accepted("RECOVERY_CLASS_UNCLAIMED") + "@Checkpointed(name = \"com.acme.Self$Old\")")),
+                                    accepted("RECOVERY_CLASS_UNCLAIMED")
+                                            + "@Checkpointed(name = \"com.acme.Self$Old\")")),
                     upgrade(
                             "Referring",
                             plain("""
