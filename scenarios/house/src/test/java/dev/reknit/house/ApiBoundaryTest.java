@@ -23,6 +23,11 @@ class ApiBoundaryTest {
 
     /** Internal types that other packages call, and that use package-private members of an exported package. */
     private static final List<String> NEED_PACKAGE_ACCESS = List.of(
+            "dev.reknit.reactor.ReactorResults",
+            "dev.reknit.runtime.GuardedStream",
+            "dev.reknit.runtime.LazyCall",
+            "dev.reknit.runtime.LazyStage",
+            "dev.reknit.runtime.ReactiveResult",
             "dev.reknit.runtime.state.ArrayMarks",
             "dev.reknit.runtime.state.EntryCursor",
             "dev.reknit.runtime.state.LogScope",
