@@ -1,7 +1,7 @@
 package dev.reknit.agent;
 
-import dev.reknit.runtime.SetupFailures;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.LibraryStamp;
 import dev.reknit.weaver.LoaderRewriter;
@@ -216,7 +216,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             appLoader.wovenAtLoad(name);
         }
         if (appLoaders.isProgramRunning) {
-            SetupFailures.tolerateIn(weaving.report().className());
+            SetupException.tolerateIn(weaving.report().className());
         }
         outcome.woven(loader, weaving.report());
         if (options.isState(name)

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.acme.Doubtful;
 import dev.reknit.RateLimitException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.SetupFailures;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.select.Configured;
@@ -44,7 +44,7 @@ class GuardedOrRefusedTest {
 
     @Test
     void absentTypeInARunningProgram_isReportedAndTheMethodKeepsWorking() throws Throwable {
-        SetupFailures.tolerateIn(Doubtful.NamesAbsentWhileRunning.class.getName());
+        SetupException.tolerateIn(Doubtful.NamesAbsentWhileRunning.class.getName());
         Doubtful.Counting target = make(AGENT.inRunningProgram(), Doubtful.NamesAbsentWhileRunning.class);
         List<Event> events = new ArrayList<>();
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);

@@ -1,7 +1,7 @@
 package dev.reknit.aspectj;
 
-import dev.reknit.runtime.SetupFailures;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.redundancy.RedundantField;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -36,7 +36,7 @@ final class FilledField {
             field = owner.getDeclaredField(name);
             field.setAccessible(true);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError failure) {
-            throw SetupFailures.exception(site, failure);
+            throw SetupException.of(site.toString(), failure);
         }
     }
 
@@ -62,7 +62,7 @@ final class FilledField {
                 fillOnce(owner);
             }
         } catch (ReflectiveOperationException | RuntimeException failure) {
-            throw SetupFailures.exception(site, failure);
+            throw SetupException.of(site.toString(), failure);
         }
     }
 

@@ -3,8 +3,10 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.ref.WeakReference;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The resolved policy chains ({@link Way}s) of one method in one environment, by receiver class. Each is built on first
- * use. If that fails, the call {@linkplain SetupFailures throws}, and the next call tries again.
+ * use. If that fails, the call {@linkplain SetupException throws}, and the next call tries again.
  *
  * <p>After a change of the configuration, {@link #renewed} returns a new cache, which replaces this one. Thread-safe.
  */
@@ -109,12 +111,12 @@ final class WayCache {
             return way;
         } catch (Exception | LinkageError failure) {
             Site site = method.map(Guarded::site).orElse(finder.site());
-            if (method.isPresent() && PlanBuilder.isRecorded(method.get())) {
-                TransientErrors.throwIfCauseOf(failure);
-                IncompleteRuntimeException.throwIfCauseOf(failure);
-                throw SetupFailures.exception(site, failure); // A workflow or step never runs unrecorded.
+            SetupException refusal = SetupException.of(site.toString(), failure);
+            if (!SetupException.isToleratedIn(site.owner())
+                    || (method.isPresent() && PlanBuilder.isRecorded(method.get()))) {
+                throw refusal;
             }
-            SetupFailures.throwUnlessTolerated(site, failure, environment);
+            environment.publish(new Event.PlanFailed(site, failure));
             return new Way(type, method.orElse(null), environment, Plan.EMPTY, slots);
         }
     }

@@ -18,7 +18,7 @@
  *       {@code ResilientPolicies}.
  *   <li>Plans: {@code Plan}, {@code PlanBuilder}, {@code PlanContext}, {@code PlanListener}, {@code Policy},
  *       {@code PolicyFactory}, {@code PolicyFactories}, {@code Position}, {@code Way}, {@code WayCache},
- *       {@code FastPaths}, {@code SetupFailures}, {@code States}, {@code PerClass}, {@code Leasing},
+ *       {@code FastPaths}, {@code States}, {@code PerClass}, {@code Leasing},
  *       {@code LazyConfiguration}, {@code ConfigurablePolicies}, {@code LinkedOptions}.
  *   <li>Running a call: {@code Admission}, {@code CountedAdmission}, {@code MarkedAdmission}, {@code Run},
  *       {@code Attempt}, {@code AttemptRunner}, {@code Layer},

@@ -35,12 +35,14 @@ class MessagesTest {
 
     /** Sentence fragments that are completed elsewhere, and lists of allowed values. */
     private static final Set<String> PARTS = Set.of(
-            " not possible by AspectJ: ",
+            "@…, … not possible by AspectJ: ",
             "there is no method ",
             ": there is no class ",
             "binary names of classes that … sees, such as com.acme.Foo$Inner…: there is no such class",
             ".… was not called, since its changes would not be saved: ",
+            ".… was not called, since its policies cannot be applied: ",
             " was not constructed, since its state would not be recovered: …; ",
+            "covers no method, since a class's annotation skips inherited, static and private ones",
             "a comma and another policy",
             "the name of a policy",
             "there is no pointcut",

@@ -36,12 +36,12 @@ final class UncoveredMethods {
         // A class without any method has none that runs unguarded. It may serve its subclasses, or a guard.
         boolean hasMethods = !declared.isEmpty() || !inherited.isEmpty();
         if (hasMethods && declared.stream().noneMatch(PolicyLookup::isCoveredByClass)) {
+            String remedy = inherited.isEmpty()
+                    ? "; annotate the methods, or make the class abstract"
+                    : "; override " + listed + ", or annotate the superclass";
             found.error(
                     subject,
-                    "covers no method, since a class's annotation skips inherited, static and private ones; "
-                            + (inherited.isEmpty()
-                                    ? "annotate the methods, or make the class abstract"
-                                    : "override " + listed + ", or annotate the superclass"));
+                    "covers no method, since a class's annotation skips inherited, static and private ones" + remedy);
         } else if (!inherited.isEmpty()) {
             found.warning(
                     WeaveCode.ANNOTATION_NOT_APPLIED,

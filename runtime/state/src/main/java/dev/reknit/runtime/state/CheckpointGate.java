@@ -4,9 +4,10 @@ import dev.reknit.Atomic;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
-import dev.reknit.runtime.SetupFailures;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.state.reserve.ScopeHeadroom;
 import java.lang.invoke.MethodHandles;
 import java.util.Objects;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A method that returns a stage is guarded until it returns, not until the stage completes.
  *
- * <p>Where the annotation cannot be read, the call {@linkplain SetupFailures throws} before its body.
+ * <p>Where the annotation cannot be read, the call {@linkplain SetupException throws} before its body.
  * Safe for use by several threads.
  *
  * <p>The first call reads the annotations into a {@link CheckpointPlan}. An ordinary call then joins the thread's
@@ -310,8 +311,12 @@ public final class CheckpointGate {
         try {
             return Optional.of(CheckpointPlan.link(lookup, name, descriptor));
         } catch (Exception | LinkageError failure) {
-            SetupFailures.throwUnlessTolerated(
-                    new Site(lookup.lookupClass(), name + "()"), failure, Environment.current());
+            Site site = new Site(lookup.lookupClass(), name + "()");
+            SetupException refusal = SetupException.of(site.toString(), failure);
+            if (!SetupException.isToleratedIn(site.owner())) {
+                throw refusal;
+            }
+            Environment.current().publish(new Event.PlanFailed(site, failure));
             return Optional.empty();
         }
     }

@@ -84,7 +84,7 @@ class BrokenTest {
     void keyScope_hasABreakerForEachKey() {
         Broken subject = new Broken(Script.failing(1));
         fails(() -> subject.ofKey("/a", "one"));
-        isRejected(() -> subject.ofKey("/b", "one"), "Broken.ofKey(String,String)[one]");
+        isRejected(() -> subject.ofKey("/b", "one"), "Broken.ofKey(String,String)[#1ae66]");
         assertThat(subject.ofKey("/a", "two")).isEqualTo(2);
         assertThat(subject.ofKey("/a", null)).isEqualTo(3);
     }
