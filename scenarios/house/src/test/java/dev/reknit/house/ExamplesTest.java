@@ -145,7 +145,10 @@ class ExamplesTest {
 
     private Path weave(Path classes) throws IOException {
         Path woven = Files.createDirectory(folder.resolve("woven"));
+        // The weaver accepts a retried transaction only if it finds the starter, which the examples do not call.
+        Path starter = House.root().resolve("extensions/spring-boot/target/classes");
         new Plugin.Engine.Default()
+                .with(new ClassFileLocator.ForFolder(starter.toFile()))
                 .with(ClassFileLocator.ForClassLoader.of(getClass().getClassLoader()))
                 .apply(classes.toFile(), woven.toFile(), new Plugin.Factory.Simple(new ReknitPlugin()));
         return woven;
