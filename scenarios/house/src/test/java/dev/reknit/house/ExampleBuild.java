@@ -58,7 +58,10 @@ record ExampleBuild(Path folder) {
 
     Map<String, String> weave() throws IOException {
         Map<String, String> failures = new TreeMap<>();
+        // The weaver accepts a retried transaction only if it finds the starter, which the examples do not call.
+        Path starter = House.root().resolve("extensions/spring-boot/target/classes");
         new Plugin.Engine.Default()
+                .with(new ClassFileLocator.ForFolder(starter.toFile()))
                 .with(ClassFileLocator.ForClassLoader.of(getClass().getClassLoader()))
                 .withErrorHandlers(Enforcing.ALL_TYPES_RESOLVED, Enforcing.NO_LIVE_INITIALIZERS)
                 .apply(
