@@ -53,19 +53,15 @@ public abstract class WeaveTask extends DefaultTask {
     public abstract ConfigurableFileCollection getClasspath();
 
     /** The outputs of other projects. Those on the class path are checked for unwoven policies. */
-    @Internal
     public abstract ConfigurableFileCollection getOtherProjects();
 
     /** The jars of the class path at run time, each with its {@code group:name}; empty unless libraries are named. */
-    @Internal
     public abstract MapProperty<File, String> getDependencies();
 
     /** The project's folder, which may have a {@code reknit.rules}. */
-    @Internal
     public abstract DirectoryProperty getProjectDirectory();
 
     /** The processed resources of the source set. */
-    @Internal
     public abstract DirectoryProperty getResourcesDirectory();
 
     /** Whether these are the main classes, in which each rule and pattern is expected to match. */

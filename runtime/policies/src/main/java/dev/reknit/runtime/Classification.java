@@ -19,7 +19,6 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
@@ -522,7 +521,6 @@ public final class Classification {
     }
 
     /** Returns whether the method is declared as {@code @Idempotent(false)}. */
-    @Internal
     public boolean isDeclaredNonIdempotent() {
         return idempotent != null && !idempotent;
     }
@@ -621,7 +619,6 @@ public final class Classification {
     }
 
     /** Returns whether a predicate accepts one of the {@link #candidates} of a failure. */
-    @Internal
     public boolean matches(Predicate<Object> test, Throwable failure) {
         return candidates(failure).stream().anyMatch(test);
     }
@@ -642,7 +639,6 @@ public final class Classification {
      * Logs that a failure is not in {@code retryOn}, unless it is in {@code abortOn}. Listeners are not notified, because
      * no policy has acted.
      */
-    @Internal
     public void logUnlisted(FailureMatcher lists, Throwable failure, Run run) {
         List<Listener> log =
                 run.environment().events().debugLogs(run.method().site().owner(), "retry");

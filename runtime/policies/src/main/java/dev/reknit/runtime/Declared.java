@@ -3,7 +3,6 @@ package dev.reknit.runtime;
 import dev.reknit.Key;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -217,7 +216,6 @@ public final class Declared {
      * Returns whether any place has one of Reknit's annotations, given by its simple name. If not, the annotation
      * cannot apply, and the caller need not load its class.
      */
-    @Internal
     public boolean mentions(String simpleName) {
         Set<String> names = mentioned;
         if (names == null) {

@@ -4,7 +4,6 @@ import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.RateLimitException;
-import dev.reknit.runtime.internal.Internal;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -70,7 +69,6 @@ public final class FailureMatcher {
     }
 
     /** Returns whether an exception, regardless of its causes, is a rejection by a rate limit, bulkhead or breaker. */
-    @Internal
     public static boolean isRejection(Throwable failure) {
         return failure instanceof RateLimitException
                 || failure instanceof BulkheadException

@@ -10,7 +10,6 @@ import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.PolicyOptions;
@@ -156,7 +155,6 @@ public final class GuardedMethod implements Guarded {
     }
 
     /** Returns the descriptor of a method, as in a class file. */
-    @Internal
     public static String descriptor(Method method) {
         return MethodType.methodType(method.getReturnType(), method.getParameterTypes())
                 .toMethodDescriptorString();
@@ -277,7 +275,6 @@ public final class GuardedMethod implements Guarded {
     }
 
     /** Returns the box of a primitive type, and any other type itself. */
-    @Internal
     public static Class<?> boxed(Class<?> type) {
         return MethodType.methodType(type).wrap().returnType();
     }
@@ -411,7 +408,6 @@ public final class GuardedMethod implements Guarded {
      * because it has committed changes of state. That always holds for an atomic or journaled method. For a
      * checkpointed one, the option {@code discardLateResult} can deny it.
      */
-    @Internal
     public boolean hasCommittedLate(@Nullable Class<?> type, @Nullable Object[] arguments, Environment environment) {
         Timeout timeout = annotation(Timeout.class);
         if (timeout == null || asynchronous() || !KeptChanges.areCommittedBy(method, arguments)) {

@@ -1,6 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -127,7 +126,6 @@ public final class MethodGuard {
     }
 
     /** Returns a policy as it is currently configured for calls on an object; null if it is absent or disabled. */
-    @Internal
     public <A extends Annotation> @Nullable A configured(Class<A> policy, Object self) {
         return policy.cast(gate.way(self).plan().annotation(policy.getSimpleName()));
     }

@@ -5,7 +5,6 @@ import dev.reknit.Idempotent;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.annotation.Annotation;
@@ -127,7 +126,6 @@ public final class PooledMethod implements Guarded {
     }
 
     /** Like {@link #permits(Run, Repeat, Object, Throwable)}, with the member's id for the log. */
-    @Internal
     public static boolean permits(Run run, Repeat condition, Object member, String id, @Nullable Throwable failure) {
         return run.repeats().permits(condition, member, id, failure);
     }

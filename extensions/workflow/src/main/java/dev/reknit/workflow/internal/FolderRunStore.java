@@ -4,7 +4,6 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
@@ -656,7 +655,6 @@ public final class FolderRunStore implements RunStore {
         return outages.haveCaused(failure);
     }
 
-    @Internal
     @Override
     public boolean isReachedBy(TransactionFailures.Source source) {
         return source.holds(Stores.of(environment).named(storeName).files());

@@ -3,7 +3,6 @@ package dev.reknit.workflow.internal;
 import static dev.reknit.workflow.internal.operator.RunViews.refusal;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.ChildFailure;
@@ -194,7 +193,6 @@ public final class Operations implements WorkflowsMXBean {
         }
     }
 
-    @Internal
     public void apply(Action action, StoredRun run) {
         switch (action) {
             case RETRY -> retry(run, /* force= */ false);
@@ -274,7 +272,6 @@ public final class Operations implements WorkflowsMXBean {
      * Makes a run due again. Also accepts a parent whose failed child cannot be resumed, because only a replay shows
      * whether the parent's code now catches that failure.
      */
-    @Internal
     public void retry(StoredRun run, boolean force) {
         String risk = force ? "" : riskOfRetry(run);
         if (!risk.isEmpty()) {

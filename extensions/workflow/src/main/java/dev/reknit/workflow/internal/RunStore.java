@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.Delivery;
@@ -177,7 +176,6 @@ public interface RunStore extends AutoCloseable {
     }
 
     /** Returns whether a data source of the application is known to lead to the database of this store. */
-    @Internal
     default boolean isReachedBy(TransactionFailures.Source source) {
         return false;
     }
@@ -358,15 +356,12 @@ public interface RunStore extends AutoCloseable {
         /** The expiry of a spent message. */
         public static final long SPENT = Long.MAX_VALUE - 2;
 
-        @Internal
         public boolean isInternal() {
             return topic.equals(INTERNAL);
         }
     }
 
-    /**
-     * Receives the runs and messages of a store that is being copied. A run has no owner afterwards.
-     */
+    /** Receives the runs and messages of a store that is being copied. A run has no owner afterwards. */
     interface Sink {
         void add(StoredRun run, List<StoredRecord> history);
 
@@ -408,7 +403,6 @@ public interface RunStore extends AutoCloseable {
     record SlowStep(UUID run, long epoch, String name, long since) {}
 
     /** Gives the subpackages access to a {@link StepUnit}, which cannot move, because journals contain its name. */
-    @Internal
     final class AtomicStep {
         private final StepUnit unit = new StepUnit();
 
@@ -425,7 +419,6 @@ public interface RunStore extends AutoCloseable {
      * Remembers the exceptions with which one store has reported an outage. They are known by identity, because a step
      * may get the same class of exception from another store, or as the outcome of another run. Thread-safe.
      */
-    @Internal
     final class Outages {
         private final Map<Throwable, Boolean> thrown = Collections.synchronizedMap(new WeakHashMap<>());
 

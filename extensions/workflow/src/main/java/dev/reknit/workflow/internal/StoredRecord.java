@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.internal.values.Values;
 import java.io.IOException;
 
@@ -62,7 +61,6 @@ public record StoredRecord(
     }
 
     /** Gives the subpackages access to package-private classes that cannot move, because records contain their names. */
-    @Internal
     public static final class StoredClasses {
         private StoredClasses() {}
 

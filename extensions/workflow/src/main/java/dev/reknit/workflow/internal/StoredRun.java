@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.UUID;
@@ -56,7 +55,6 @@ public record StoredRun(
         return name + "#" + version;
     }
 
-    @Internal
     public StoredRun withVersion(int other) {
         return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
     }
@@ -70,7 +68,6 @@ public record StoredRun(
     }
 
     /** Returns whether two readings of a key show no start, claim, reset or change of state. Null stands for no run. */
-    @Internal
     public static boolean isUnchanged(@Nullable StoredRun before, @Nullable StoredRun now) {
         if (before == null || now == null) {
             return before == null && now == null;

@@ -2,7 +2,6 @@ package dev.reknit.runtime.atomic;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,11 +22,7 @@ public final class Deciders {
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
 
-    /**
-     * A data source, which may route to several databases.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** A data source, which may route to several databases. */
     public interface Source {
         /** As {@link Decider#current}. */
         @Nullable
@@ -40,7 +35,6 @@ public final class Deciders {
         default void rejectForeignTransaction(Site method) {}
 
         /** Returns whether the application has declared this thread's transaction as read-only. */
-        @Internal
         default boolean isReadOnly() {
             return false;
         }
@@ -94,7 +88,6 @@ public final class Deciders {
     }
 
     /** Returns whether this thread is in a transaction that is not declared as read-only. */
-    @Internal
     public boolean isInWritingTransaction() {
         return sources.stream().anyMatch(each -> !each.isReadOnly() && each.current() != null);
     }

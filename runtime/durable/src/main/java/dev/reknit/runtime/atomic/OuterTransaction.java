@@ -1,6 +1,5 @@
 package dev.reknit.runtime.atomic;
 
-import dev.reknit.runtime.internal.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +62,6 @@ public interface OuterTransaction extends Participant {
     }
 
     /** Returns why changes cannot commit, if an inner transaction has suspended this one; otherwise null. */
-    @Internal
     default @Nullable String innerTransactionRefusal() {
         return null;
     }

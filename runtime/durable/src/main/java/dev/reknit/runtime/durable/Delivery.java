@@ -11,7 +11,6 @@ import dev.reknit.runtime.durable.outbox.SharedDelivery;
 import dev.reknit.runtime.durable.outbox.SharedOutboxes;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Daemons;
 import java.util.ArrayList;
@@ -184,7 +183,6 @@ public final class Delivery<T> {
     }
 
     /** Begins no further delivery, and waits for a running one until a value of {@link System#nanoTime}. */
-    @Internal
     public void stop(long deadlineNanos) {
         stopped = true;
         if (executor.getActiveCount() > 0) {

@@ -11,7 +11,6 @@ import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.durable.registry.SubclassKind;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.invoke.MethodHandles;
@@ -71,7 +70,6 @@ public final class DurableGate {
      *
      * @throws IllegalArgumentException if the class is not durable
      */
-    @Internal
     public static DurableClass type(Class<?> type) {
         try {
             // Runs the static initializer, which creates the gate.
@@ -88,7 +86,6 @@ public final class DurableGate {
     }
 
     /** Returns the scope for the alternates of journaled and atomic methods. The runtime calls this by name. */
-    @Internal
     public static StandInScope alternates() {
         return DurableAlternate.create();
     }

@@ -86,8 +86,6 @@ public final class ReadGate {
     /**
      * Makes the read-only methods that a class declares check whether their object is replicated. Returns false if the
      * class has no gate.
-     *
-     * @hidden Internal; not part of the API.
      */
     public static boolean switchOn(Class<?> type) {
         ReadGate gate = GATES.get(type).get();
@@ -100,8 +98,6 @@ public final class ReadGate {
     /**
      * Returns a method that a class declares with neither a scope nor a gate; null if there is none. Such a method
      * could read an outdated state, so its class can be neither replicated nor shared.
-     *
-     * @hidden Internal; not part of the API.
      */
     public static @Nullable Method unguardedMethod(Class<?> type) {
         boolean hasGate = GATES.get(type).get() != null;

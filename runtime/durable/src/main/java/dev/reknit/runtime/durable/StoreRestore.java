@@ -12,7 +12,6 @@ import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
 import dev.reknit.runtime.durable.history.SourceCopies;
 import dev.reknit.runtime.durable.history.Timeline;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.DataFile;
@@ -118,7 +117,6 @@ public final class StoreRestore {
     private @Nullable Instant reachedOnly;
 
     /** Preserves the data that a restore is about to replace. */
-    @Internal
     @FunctionalInterface
     public interface Safeguard {
         /**
@@ -171,14 +169,12 @@ public final class StoreRestore {
      * Sets whether the history of a store in a new folder supersedes that of its original, so that it may take the
      * original's site. Unlike {@link #continuing}, this does not pass on the id. By default the store is a copy.
      */
-    @Internal
     public StoreRestore succeeding(boolean does) {
         succeedsOriginal = does;
         return this;
     }
 
     /** Sets the safeguard. By default, replaced data is lost. */
-    @Internal
     public StoreRestore guardedBy(Safeguard guard) {
         safeguard = guard;
         return this;

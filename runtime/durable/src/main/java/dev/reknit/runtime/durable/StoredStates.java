@@ -10,7 +10,6 @@ import dev.reknit.runtime.durable.history.Timeline;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTree;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -102,7 +101,6 @@ public final class StoredStates {
      *
      * @param unreadable receives each object that has no such state, with the reason
      */
-    @Internal
     public void check(List<Identity> identities, BiConsumer<Identity, String> unreadable) {
         loadInBatches(identities, (identity, recipe, past) -> {
             CheckpointHeader header = past.header();
@@ -162,7 +160,6 @@ public final class StoredStates {
      * Returns the objects that two writers have changed since the last compaction, each with the position of a commit
      * that ignores an earlier one.
      */
-    @Internal
     public Map<Identity, Long> forks() {
         Map<Identity, Long> forks = new LinkedHashMap<>();
         for (ObjectHistory each : timeline.objects()) {

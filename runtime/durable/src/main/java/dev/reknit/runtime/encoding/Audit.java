@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.write.FieldHistory;
 import dev.reknit.runtime.encoding.write.GraphWalk;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;
@@ -44,7 +43,6 @@ public final class Audit {
     }
 
     /** Returns whether one woven object has a fingerprint, and differs from it. */
-    @Internal
     public static boolean differs(ObjectTable table, long number, Object object) {
         return table.fingerprints().has(number)
                 && table.trial().write(object)

@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.stored.StoredClass;
-import dev.reknit.runtime.internal.Internal;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ public final class CallDecoding {
         this(new ObjectLoader(types));
     }
 
-    @Internal
     public CallDecoding(ObjectLoader loader) {
         this.loader = loader;
     }
@@ -61,7 +59,6 @@ public final class CallDecoding {
     }
 
     /** Returns whether the arguments of the last call were stored with fields that differ from the current ones. */
-    @Internal
     public boolean hasSkippedField() {
         return loader.hasSkippedField();
     }

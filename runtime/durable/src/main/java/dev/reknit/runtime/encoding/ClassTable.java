@@ -4,7 +4,6 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteOutput;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
-import dev.reknit.runtime.internal.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,7 +40,6 @@ public final class ClassTable extends DescriptorTable {
     }
 
     /** Returns the resolver for references to other durable objects. */
-    @Internal
     public StateOwners owners() {
         StateTypes readable = types;
         return readable == null ? StateOwners.NONE : readable.owners();

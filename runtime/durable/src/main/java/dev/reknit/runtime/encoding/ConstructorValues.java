@@ -17,7 +17,6 @@ import dev.reknit.runtime.encoding.types.NamedValueFields;
 import dev.reknit.runtime.encoding.types.NamedValueLookup;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.WholeComparators;
-import dev.reknit.runtime.internal.Internal;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -61,15 +60,12 @@ public final class ConstructorValues {
             Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I";
 
     /** Stores one name without a whole index. It is the simplest of the three stored layouts. */
-    @Internal
     public static final Serializer SERIALIZER = new Named(Shape.parse(NAME_LAYOUT));
 
     /** Adds the index of the whole comparator. A reader then ignores the other index. */
     static final Serializer WHOLE = new Named(Shape.parse(NAME_LAYOUT + "\n=whole I"));
 
-    /**
-     * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone.
-     */
+    /** Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone. */
     static final Serializer WITH_FALLBACK = new Named(Shape.parse(NAME_LAYOUT
             + "\n=secondOwner Ljava/lang/String;\n=secondField Ljava/lang/String;\n=secondIndex Ljava/lang/String;"));
 
@@ -91,11 +87,9 @@ public final class ConstructorValues {
      * <p>For a field with {@code nullsFirst(lambda)}, the lambda has the index 0, the whole comparator {@code FIRST},
      * and the reverse of that {@code FIRST + 1}.
      */
-    @Internal
     public record Name(String owner, String field, int index) {}
 
     /** A name of a value, and whether recovery can run the initializer of that field without a constructor. */
-    @Internal
     public record Origin(Name name, boolean hasInitializer) {
         /**
          * Returns whether the reader of an encoding can resolve the name. It can read a constant, and run an
@@ -165,7 +159,6 @@ public final class ConstructorValues {
     }
 
     /** Returns whether a value has any {@link Origin}. */
-    @Internal
     public static boolean isNamed(Object value) {
         return hasNamedValues && Origins.BY_VALUE.containsKey(value);
     }
@@ -175,7 +168,6 @@ public final class ConstructorValues {
     }
 
     /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */
-    @Internal
     public static boolean needsName(Object order) {
         return isNamed(order)
                 || (ComparatorSearch.all(order).stream().anyMatch(ConstructorValues::isNamed)
@@ -183,7 +175,6 @@ public final class ConstructorValues {
     }
 
     /** Returns whether an encoding has to save a comparator as data, since recovery may instantiate all of it. */
-    @Internal
     public static boolean isData(Object order, StateWriter to) {
         return ComparatorSearch.all(order).stream()
                 .noneMatch(each -> ComparatorSearch.isUnsaveable(each) || to.isExcluded(each));
@@ -217,7 +208,6 @@ public final class ConstructorValues {
      * Writes the comparator inside a reversing wrapper. If the wrapper has the whole name of a field, writes that name
      * with the next index, which means its reverse.
      */
-    @Internal
     public static void putReversed(Comparator<?> reversing, StateWriter to) {
         // Only a writer that saves uses the name. Subclasses hash or compare the inner comparator, and a search visits
         // it.
@@ -280,7 +270,6 @@ public final class ConstructorValues {
      * Writes an otherwise unsaveable value by its name. Returns false if the value has no name that recovery can
      * resolve.
      */
-    @Internal
     public static boolean put(Object value, StateWriter to) {
         if (to.passToSearch(value)) {
             return true; // A search only collects the value.
@@ -292,7 +281,6 @@ public final class ConstructorValues {
      * Writes a comparator that wraps an unsaveable one by the name of its constant. Returns false if there is none, or
      * if the wrapped comparator has the name of a constructor's field.
      */
-    @Internal
     public static boolean putWrapper(Object wrapper, Object wrapped, StateWriter to) {
         if (to.isSearching()) {
             return false; // A search has to reach the wrapped comparator.
@@ -332,7 +320,6 @@ public final class ConstructorValues {
     // ---- steps 3 to 5: recovery
 
     /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
-    @Internal
     public static Map<Name, Object> of(Object root, StateTypes types) {
         return NamedValueFields.values(root, types, ConstructorValues::origins);
     }
@@ -346,7 +333,6 @@ public final class ConstructorValues {
     }
 
     /** Reads a name that was stored with a descriptor. */
-    @Internal
     public static Name read(Descriptor type, ByteInput in, StateTypes types) {
         Name name = new Name(in.text(), in.text(), in.signedInt());
         if (type.equals(WITH_FALLBACK.descriptor())) {
@@ -363,7 +349,6 @@ public final class ConstructorValues {
      *
      * @return whether another collection has the name of such a field in the store, and has to be saved again
      */
-    @Internal
     public static boolean recovered(StoredGraph stored, StateTypes types) {
         List<Object> objects =
                 Stream.of(stored.slots().objects).filter(Objects::nonNull).toList();

@@ -9,7 +9,6 @@ import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.write.ReloadedParts;
-import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -83,7 +82,6 @@ public final class GraphDecoding {
      *
      * @param live the objects to use instead of new ones; null for none
      */
-    @Internal
     public void share(@Nullable LiveParts live) {
         isShared = true;
         reused = live;
@@ -244,12 +242,10 @@ public final class GraphDecoding {
         return numbers;
     }
 
-    @Internal
     public ObjectLoader loader() {
         return loader;
     }
 
-    @Internal
     public StoredGraph stored() {
         return stored;
     }

@@ -12,7 +12,6 @@ import dev.reknit.runtime.encoding.types.ReferencePath;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.write.EditWriter;
 import dev.reknit.runtime.encoding.write.WrittenKeys;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -274,7 +273,6 @@ public final class GraphEncoding {
      *
      * @param uniqueSince the position of the journal since which no number has been used for two objects
      */
-    @Internal
     public void reserveNumbers(long uniqueSince) {
         // The entry poses as an object that does not exist, so it needs a number that no object gets.
         table.numberBehind(table.last() + 1);
@@ -282,7 +280,6 @@ public final class GraphEncoding {
     }
 
     /** Passes the maps and sets whose changes were written by key to an action, before they are verified. */
-    @Internal
     public void forEachKeyed(Consumer<Object> action) {
         keyedChanges.forEach(each -> action.accept(each.collection()));
     }

@@ -3,7 +3,6 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.types.Serializers;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.keys.ChangedKey;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -138,7 +137,6 @@ public final class Keys {
     }
 
     /** Returns the key that a {@link #token} represents. */
-    @Internal
     public static @Nullable Object ofToken(@Nullable Object token) {
         if (isKeyEqualByBytes(token, /* sorted= */ false)) {
             return token;
@@ -147,7 +145,6 @@ public final class Keys {
     }
 
     /** Returns whether a collection treats another key as equal to this one exactly if their bytes are equal. */
-    @Internal
     public static boolean isFoundByBytes(Object collection, @Nullable Object key) {
         if (collection instanceof TreeMap<?, ?> map) {
             return map.comparator() == null && isKeyEqualByBytes(key, /* sorted= */ true);
@@ -158,7 +155,6 @@ public final class Keys {
     }
 
     /** Returns whether two keys are known to have the same bytes, without encoding them. */
-    @Internal
     public static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
         return isKeyEqualByBytes(key, /* sorted= */ false) && Objects.equals(key, other);
     }

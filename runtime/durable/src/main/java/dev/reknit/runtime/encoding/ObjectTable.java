@@ -13,7 +13,6 @@ import dev.reknit.runtime.encoding.write.NumberSet;
 import dev.reknit.runtime.encoding.write.ReloadedParts;
 import dev.reknit.runtime.encoding.write.TableKeeper;
 import dev.reknit.runtime.encoding.write.TrialEncoding;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
@@ -156,7 +155,6 @@ public final class ObjectTable extends Numbers {
         default void handedOut(Object part) {}
 
         /** Called when an object without a mark has joined the graph. */
-        @Internal
         default void numbered(Object part) {}
 
         /** Called, with the graph's lock held, when a rollback has changed the iteration order of a hash table. */
@@ -166,7 +164,6 @@ public final class ObjectTable extends Numbers {
         default void takenBackByAnother() {}
 
         /** Called if the graph may be half rolled back, and must not be saved. Must not depend on free heap. */
-        @Internal
         default void rollbackFailed() {}
 
         /** Called when an object was written that other graphs may also contain. It may have left this graph. */
@@ -223,13 +220,11 @@ public final class ObjectTable extends Numbers {
         return keeper instanceof TableKeeper own ? own.listener : null;
     }
 
-    @Internal
     public ClassTable classes() {
         return classes;
     }
 
     /** Returns the scratch encoder that compares objects with their saved bytes. */
-    @Internal
     public TrialEncoding trial() {
         return trial;
     }
@@ -245,7 +240,6 @@ public final class ObjectTable extends Numbers {
     // ---- numbers
 
     /** Returns the number of an object, saved or not; 0 if it has none. */
-    @Internal
     public long number(Object object) {
         if (!(object instanceof Marked marked)) {
             return compared.find(object);
@@ -270,7 +264,6 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Reserves all numbers up to {@code last}, so that new objects get higher ones. */
-    @Internal
     public void numberBehind(long last) {
         nextNumber = Math.max(nextNumber, last + 1);
     }
@@ -288,7 +281,6 @@ public final class ObjectTable extends Numbers {
 
     /** Returns the number of a saved object; 0 for an unsaved one, which the encoding must then write. */
     @Override
-    @Internal
     public long find(Object object) {
         long number = number(object);
         return isSavedNumber(number) ? noteReferred(number) : 0;
@@ -296,7 +288,6 @@ public final class ObjectTable extends Numbers {
 
     /** Marks an object as saved, and returns its number. An unknown object gets the next one. */
     @Override
-    @Internal
     public long add(Object object) {
         return markSaved(object, number(object));
     }
@@ -306,7 +297,6 @@ public final class ObjectTable extends Numbers {
      * negated, which tells the writer to queue it.
      */
     @Override
-    @Internal
     public long findOrAdd(Object object) {
         long number = number(object);
         return isSavedNumber(number) ? noteReferred(number) : -markSaved(object, number);
@@ -331,7 +321,6 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Registers an object as saved under a given number. */
-    @Internal
     public void put(Object object, long number) {
         boolean hasNumberInMark = !isReadOnly && object instanceof Marked marked && claim(marked, number);
         if (!hasNumberInMark || !reportsWrites(object)) {
@@ -432,7 +421,6 @@ public final class ObjectTable extends Numbers {
 
     // ---- the stored revisions and classes that the next encoding builds on
 
-    @Internal
     public EditHistories histories() {
         return histories;
     }
@@ -470,7 +458,6 @@ public final class ObjectTable extends Numbers {
     // ---- objects that report their writes
 
     /** Returns whether every write to an object is reported or recorded in an undo log. */
-    @Internal
     public boolean reportsWrites(Object object) {
         if (object.getClass() == lastReportingClass) {
             return true;
@@ -496,7 +483,6 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Makes a numbered object report its next write. Does nothing for an object without a mark. */
-    @Internal
     public void watch(Object object, long number) {
         if (!(object instanceof Marked marked)) {
             return;
@@ -589,7 +575,6 @@ public final class ObjectTable extends Numbers {
      * Compares the objects in a range of positions in {@link #compared}, and returns the number of positions below that
      * range. The position of an object only decreases, so descending ranges miss no object.
      */
-    @Internal
     public int compareRange(int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
         return compared.compareRange(trial, from, to, skipped, changed);
     }
@@ -760,24 +745,20 @@ public final class ObjectTable extends Numbers {
     // ---- reloads from a shared store
 
     /** Returns whether a load from a shared store has created an instance of an unwoven class under a number. */
-    @Internal
     public boolean wasDecoded(long number) {
         return reloaded != null && reloaded.isDecoded(number);
     }
 
     /** Returns whether a reload has replaced an instance of an unwoven class, or an untracked object in one. */
-    @Internal
     public boolean wasReplaced(Object object) {
         return reloaded != null && reloaded.isReplaced(object);
     }
 
     /** Returns whether a new walk may reach an object that has {@linkplain #wasReplaced replaced} a given one. */
-    @Internal
     public boolean mayReachSuccessor(List<Object> objects, GraphWalk walk) {
         return reloaded != null && reloaded.mayReachSuccessor(objects, this, walk);
     }
 
-    @Internal
     public ReloadedParts reloaded() {
         if (reloaded == null) {
             reloaded = new ReloadedParts();

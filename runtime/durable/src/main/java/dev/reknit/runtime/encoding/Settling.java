@@ -7,7 +7,6 @@ import dev.reknit.runtime.encoding.types.GenericFields;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.ClassCache;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
@@ -59,18 +58,15 @@ public final class Settling {
         }
     }
 
-    @Internal
     public static boolean hasSavedFields(@Nullable Class<?> type) {
         return type != null && (type.isRecord() || Saveable.class.isAssignableFrom(type) || UNWOVEN.get(type));
     }
 
     /** Returns whether an object needs this step. */
-    @Internal
     public static boolean concerns(Object object) {
         return object instanceof Saveable || object instanceof Record || UNWOVEN.get(object.getClass());
     }
 
-    @Internal
     public static boolean isSaved(Field field) {
         return DeclaredField.role(field).isSaved();
     }
@@ -86,13 +82,11 @@ public final class Settling {
                                 each.getName().equals(method.getName()) && !Modifier.isPrivate(each.getModifiers()));
     }
 
-    @Internal
     public static Settling of(Class<?> type) {
         return ALL.get(type);
     }
 
     /** Returns whether the class has {@link AfterRecovery} methods. */
-    @Internal
     public boolean hasCallbacks() {
         return !callbacks.isEmpty();
     }
@@ -104,7 +98,6 @@ public final class Settling {
      * @return whether any element was converted
      * @throws StateReadException if an element cannot be converted
      */
-    @Internal
     public boolean convert(Object object, boolean constructed) {
         return generics.convert(object, constructed);
     }

@@ -7,7 +7,6 @@ import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +83,6 @@ public final class StateChanges implements StoredGraph.Observer {
     }
 
     /** Receives the stored bytes of one object or its changes, before the tree applies them. */
-    @Internal
     @Override
     public void entry(int entrySlot, int entryType, ByteInput in) {
         slot = entrySlot;
@@ -119,7 +117,6 @@ public final class StateChanges implements StoredGraph.Observer {
     }
 
     /** Receives one edit of the current collection: the elements removed and inserted at an index. */
-    @Internal
     @Override
     public void splice(int index, ByteInput removed, ByteInput added) {
         if (isSkipped()) {

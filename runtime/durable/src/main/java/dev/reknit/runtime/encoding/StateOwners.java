@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,6 @@ public interface StateOwners {
     Object find(Class<?> type, @Nullable String key);
 
     /** Returns whether no other process reads or replicates the state. */
-    @Internal
     default boolean isExclusive() {
         return false;
     }

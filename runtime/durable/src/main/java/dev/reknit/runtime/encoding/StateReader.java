@@ -18,7 +18,6 @@ import dev.reknit.runtime.encoding.types.SavedOrders;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.SupersededValues;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
-import dev.reknit.runtime.internal.Internal;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -87,7 +86,6 @@ public final class StateReader extends ByteInput {
     /** The argument and the result of the last {@link #reverse}, in this order; empty before the first. */
     private List<Comparator<?>> lastReversal = List.of();
 
-    @Internal
     public StateReader(ReadContext graph) {
         super(new byte[0], 0, 0);
         this.graph = graph;
@@ -96,7 +94,6 @@ public final class StateReader extends ByteInput {
     // ---- moving between objects
 
     /** A saved position, to return to after reading another object. */
-    @Internal
     public record Place(
             byte[] bytes,
             int at,
@@ -106,13 +103,11 @@ public final class StateReader extends ByteInput {
             int slot) {}
 
     /** Returns the current position for a later {@link #goBack}, without moving. */
-    @Internal
     public Place leave() {
         return new Place(bytes, at, end, storedClass, changed, slot);
     }
 
     /** Moves to the bytes of another object, until {@link #goBack}. */
-    @Internal
     public void enter(byte[] part, int from, int to, int slotOfObject) {
         bytes = part;
         at = from;
@@ -125,7 +120,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Starts to read the fields of an object. The serializer of its class must already be resolved. */
-    @Internal
     public void begin(StoredClass type) {
         storedClass = type;
         FieldMapping mapping = ResolvedClass.of(type).mapping();
@@ -134,7 +128,6 @@ public final class StateReader extends ByteInput {
                 : new ChangedFields(type, mapping, this, graph.stored().scan());
     }
 
-    @Internal
     public void goBack(Place place) {
         bytes = place.bytes;
         at = place.at;
@@ -146,7 +139,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Forgets the current object, the nesting depth and any deferral. */
-    @Internal
     public void reset() {
         depth = 0;
         isDeferred = false;
@@ -155,7 +147,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Returns the graph that references are taken from. */
-    @Internal
     public ReadContext graph() {
         return graph;
     }
@@ -163,25 +154,21 @@ public final class StateReader extends ByteInput {
     // ---- the fields of the current object, whose class may have changed
 
     /** Returns whether the class of the current object has changed since it was stored. */
-    @Internal
     public boolean isMapped() {
         return changed != null;
     }
 
     /** Returns the version of the codec that wrote the current value. */
-    @Internal
     public int version() {
         return storedClass == null ? 0 : storedClass.descriptor.version();
     }
 
     /** Returns the indexes of the current non-final fields that were not stored. */
-    @Internal
     public int[] added() {
         return changed == null ? new int[0] : changed.added();
     }
 
     /** Returns the indexes of the current final fields that were not stored. */
-    @Internal
     public int[] addedFinals() {
         return changed == null ? new int[0] : changed.addedFinals();
     }
@@ -190,7 +177,6 @@ public final class StateReader extends ByteInput {
      * Continues with the non-final fields, in a visit after the one that has read the final fields. For an unchanged
      * class, such a visit already begins there.
      */
-    @Internal
     public void passFinalFields() {
         if (changed != null) {
             changed.passFinalFields();
@@ -198,7 +184,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Advances from the first field to the non-final fields, without reading the final ones. */
-    @Internal
     public void skipFinalFields() {
         StoredClass type = storedClass;
         if (changed != null) {
@@ -211,7 +196,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Moves to the contents, once all current fields are read. For an unchanged class, the input is already there. */
-    @Internal
     public void passFields() {
         if (changed != null) {
             at = changed.end();
@@ -220,7 +204,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Preserves the stored fields that the current class no longer has. */
-    @Internal
     public void keepUnknown(Object owner) {
         if (changed != null) {
             changed.keepUnknown(owner, this);
@@ -274,7 +257,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads a reference that must be a string. */
-    @Internal
     public String takeText() {
         if (takeReference() instanceof String text) {
             return text;
@@ -283,7 +265,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads the values of all current fields. A field that was not stored gets its default value. */
-    @Internal
     public @Nullable Object[] takeAll(List<Shape.Field> currentFields) {
         @Nullable Object[] values = new @Nullable Object[currentFields.size()];
         for (int i = 0; i < values.length; i++) {
@@ -306,7 +287,6 @@ public final class StateReader extends ByteInput {
      * Reads the expected number of elements, capped by the length of the input so that corrupt data cannot exhaust the
      * heap.
      */
-    @Internal
     public int takeSize() {
         int size = takeInt();
         int limit = Math.max(MAX_TRUSTED_SIZE, graph.stored().size());
@@ -314,7 +294,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */
-    @Internal
     public int peekSize() {
         StoredClass type = storedClass;
         boolean beginsWithSize = changed == null
@@ -331,7 +310,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads the length of an array. */
-    @Internal
     public int takeLength() {
         int length = takeInt();
         if (length < 0 || length > graph.stored().size()) {
@@ -379,7 +357,6 @@ public final class StateReader extends ByteInput {
      *
      * @return that object, or the one that the reference is already bound to
      */
-    @Internal
     public Object takeInto(Object empty) {
         if (one() != Tag.OBJECT) {
             throw damaged("expected a reference");
@@ -392,7 +369,6 @@ public final class StateReader extends ByteInput {
     /**
      * Reads a reference, or a primitive value in boxed form. {@code letter} is the JVM's letter for the stored type.
      */
-    @Internal
     public @Nullable Object boxed(char letter) {
         return switch (letter) {
             case 'Z' -> bool();
@@ -470,19 +446,16 @@ public final class StateReader extends ByteInput {
     }
 
     /** Returns whether the current object must exist before its own contents can be created. */
-    @Internal
     public boolean isInFinalCycle() {
         return graph.isInFinalCycle(slot);
     }
 
     /** Completes the keys or components of the object under construction, which is about to use them. */
-    @Internal
     public void finishParts() {
         graph.finishPartsOf(slot);
     }
 
     /** Notes that the immutable set or map under construction has treated saved keys as equal. */
-    @Internal
     public void mergedKeys(String collection) {
         graph.noteMergedKeys(slot, collection);
     }
@@ -491,7 +464,6 @@ public final class StateReader extends ByteInput {
      * Marks the class of the current record as <i>eager</i>: its constructor uses its components. Returns true if that
      * is new, and the record has to be constructed again.
      */
-    @Internal
     public boolean foundEager() {
         return graph.markEager(slot);
     }
@@ -499,7 +471,6 @@ public final class StateReader extends ByteInput {
     // ---- reading contents
 
     /** Reads the next element or key of a collection or map that is being filled. */
-    @Internal
     public @Nullable Object takeElement(Object collection) {
         Object next = takeReference();
         if (orders != null) {
@@ -516,7 +487,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Prepares {@link #takeMapValue} for a map whose contents begin at an offset of its record. */
-    @Internal
     public void beginMap(int slotOfMap, int contents) {
         if (graph.stored().hasChangesByKey(slotOfMap)) {
             if (superseded == null) {
@@ -530,7 +500,6 @@ public final class StateReader extends ByteInput {
      * Reads the value of a map's entry. Returns a placeholder for a {@linkplain SupersededValues superseded} value: its
      * key is still put, so that the map gets the same table size and iteration order as the saved one.
      */
-    @Internal
     public @Nullable Object takeMapValue() {
         return superseded != null && superseded.skip(this) ? Boolean.FALSE : takeReference();
     }
@@ -540,7 +509,6 @@ public final class StateReader extends ByteInput {
     /**
      * Returns whether filling must be deferred, because the next element or key is an object that may be incomplete.
      */
-    @Internal
     public boolean mustWait() {
         if (graph.defersContents() && isAtObject()) {
             isDeferred = true;
@@ -549,14 +517,12 @@ public final class StateReader extends ByteInput {
     }
 
     /** As {@link #mustWait}, for contents that are read all at once. */
-    @Internal
     public boolean mustWaitForAll() {
         isDeferred |= graph.defersContents() && refersToObjects();
         return isDeferred;
     }
 
     /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
-    @Internal
     public boolean refersToObjects() {
         return graph.stored().scan().refersToObjects(new ByteInput(bytes, at, end));
     }
@@ -565,7 +531,6 @@ public final class StateReader extends ByteInput {
      * Returns whether filling a collection must be deferred because of its comparator. Whatever the keys are, a
      * comparator may read other parts of the state, such as a map of scores.
      */
-    @Internal
     public boolean mustWaitForComparator(Object collection) {
         isDeferred |= graph.defersContents() && !atEnd() && comparator(collection) != null;
         return isDeferred;
@@ -588,7 +553,6 @@ public final class StateReader extends ByteInput {
      * of their keys is a numbered object. Otherwise they are applied at once, so that the comparators of deferred
      * collections see them.
      */
-    @Internal
     public boolean mustWaitForChanges(Descriptor type) {
         if (graph.defersContents()) {
             graph.stored()
@@ -599,7 +563,6 @@ public final class StateReader extends ByteInput {
     }
 
     /** Returns whether a {@code mustWait} method has deferred the contents, and resets that flag. */
-    @Internal
     public boolean takeWaiting() {
         boolean wasDeferred = isDeferred;
         isDeferred = false;
@@ -612,7 +575,6 @@ public final class StateReader extends ByteInput {
      * Reverses a comparator. Reversing the last result returns the original object, so that it can still be saved by
      * the name of its field.
      */
-    @Internal
     public Comparator<?> reverse(@Nullable Comparator<?> order) {
         if (order == null) {
             return Collections.reverseOrder();
@@ -625,13 +587,11 @@ public final class StateReader extends ByteInput {
     }
 
     /** Returns the class with a saved name, without initializing it. */
-    @Internal
     public Class<?> classNamed(String name) {
         return graph.types().loadSaved(name);
     }
 
     /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
-    @Internal
     public StateReadException unreadable(RefusedSerializer refused) {
         return UnwovenParts.unreadable(refused);
     }

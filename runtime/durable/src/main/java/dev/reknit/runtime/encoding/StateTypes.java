@@ -29,7 +29,6 @@ import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
@@ -187,19 +186,16 @@ public final class StateTypes {
                 types.constants);
     }
 
-    @Internal
     public StateOwners owners() {
         return owners;
     }
 
     /** Returns the constants that are saved by name; null if none is declared. */
-    @Internal
     public @Nullable DeclaredConstants constants() {
         return constants;
     }
 
     /** Returns the allowed classes, in the order of their names. */
-    @Internal
     public List<Class<?>> classes() {
         return byName.values().stream()
                 .sorted(Comparator.comparing(Class::getName))
@@ -207,7 +203,6 @@ public final class StateTypes {
     }
 
     /** Returns the woven classes that are allowed so far, with their woven superclasses. */
-    @Internal
     public List<Class<?>> wovenClasses() {
         return byName.values().stream()
                 .flatMap(each -> FieldsSerializer.levels(each).stream())
@@ -223,7 +218,6 @@ public final class StateTypes {
      * built-in types are found by their stored names. Any other class must be {@linkplain #named allowed}. A library
      * class is read in the format in which it was stored, even if it would be written differently now.
      */
-    @Internal
     public @Nullable Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
         Serializer registered = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(descriptor);
@@ -323,7 +317,6 @@ public final class StateTypes {
      * tried as a JDK enum, as a class of the application, as one of a library, as one that the agent has woven later,
      * and finally as the former name of a renamed class.
      */
-    @Internal
     public @Nullable Class<?> named(String name) {
         Class<?> known = byName.get(name);
         if (known != null) {
@@ -374,7 +367,6 @@ public final class StateTypes {
      * Admits the library classes of a store before any of them is needed, since the fields of one class may lead to
      * another. Admitting one class may allow another that was tried before, so this repeats until nothing is added.
      */
-    @Internal
     public void admit(List<StoredClass> stored) {
         int before;
         do {
@@ -428,7 +420,6 @@ public final class StateTypes {
     }
 
     /** Returns whether a loaded class is, extends or implements an allowed class. */
-    @Internal
     public boolean isSubtypeOfAllowed(Class<?> type) {
         for (Class<?> each : AssignableTypes.of(type)) {
             if (allowedClasses.contains(each)) {
@@ -485,7 +476,6 @@ public final class StateTypes {
     }
 
     /** Searches the jars and folders of the allowed classes for renamed ones. Slow, so it only precedes a failure. */
-    @Internal
     public void searchRenamed() {
         if (root != null) {
             byName.values().forEach(renamed::searchBeside);
@@ -499,7 +489,6 @@ public final class StateTypes {
      *
      * @param host the class of that library object
      */
-    @Internal
     public boolean isAllowedInForm(Class<?> type, Class<?> host) {
         if (type.isArray()) {
             return isAllowedInForm(type.getComponentType(), host);
@@ -512,7 +501,6 @@ public final class StateTypes {
     }
 
     /** Loads a class that the serialized form of a library object names, without initializing it. */
-    @Internal
     public Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
         Class<?> known = byName.get(name);
         if (known != null) {
@@ -560,7 +548,6 @@ public final class StateTypes {
     // ---- failures
 
     /** Creates the failure for a saved object whose class {@link #find} does not return. */
-    @Internal
     public StateReadException unknown(String name) {
         if (SourceProbe.IN_NATIVE_IMAGE && !NativeImage.isIndexed(name)) {
             return new StateReadException("The saved state has a " + name + ", " + NativeImage.reason(name)
@@ -602,7 +589,6 @@ public final class StateTypes {
     // ---- the durable class, and the comparators of its constructor
 
     /** Returns whether a name is that of the durable class, or of one of its superclasses. */
-    @Internal
     public boolean isRoot(String name) {
         return root != null
                 && FieldsSerializer.levels(root).stream()
@@ -610,26 +596,22 @@ public final class StateTypes {
     }
 
     /** Returns whether the durable class sets {@link Checkpointed#initializeAddedFields}. */
-    @Internal
     public boolean initializesAddedFields() {
         Checkpointed declared = root == null ? null : root.getAnnotation(Checkpointed.class);
         return declared != null && declared.initializeAddedFields();
     }
 
     /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
-    @Internal
     public void constructed(Object durable) {
         comparatorTokens = hasNamedComparators ? NamedValueFields.tokens(durable) : Map.of();
     }
 
     /** Returns whether the constructor has set the comparator with a token under a name; true if unknown. */
-    @Internal
     public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
         return comparatorTokens == null || constructedToken(name) == token;
     }
 
     /** Returns the token of the comparator to which the durable object's constructor has given a name, if any. */
-    @Internal
     public @Nullable Object constructedToken(ConstructorValues.Name name) {
         Map<ConstructorValues.Name, Object> known = comparatorTokens;
         return known == null ? null : known.get(name);
@@ -638,7 +620,6 @@ public final class StateTypes {
     // ---- queries that need no allowlist
 
     /** Returns whether a class belongs to the JDK. */
-    @Internal
     public static boolean isPlatform(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }

@@ -16,7 +16,6 @@ import dev.reknit.runtime.encoding.types.ObjectQueue;
 import dev.reknit.runtime.encoding.types.ReferencePath;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
-import dev.reknit.runtime.internal.Internal;
 import java.util.Comparator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,6 @@ public class StateWriter extends ByteOutput {
     /** The method whose arguments are written, for error messages; null if unknown. */
     private @Nullable Object call;
 
-    @Internal
     public StateWriter(ClassTable classes, Numbers numbers) {
         this.classes = classes;
         this.numbers = numbers;
@@ -134,7 +132,6 @@ public class StateWriter extends ByteOutput {
     }
 
     /** Writes a reference to an object that has its own record, and queues that object if it is new. */
-    @Internal
     public void putObject(Object object) {
         long number = numbers.findOrAdd(object);
         if (number < 0) { // The object is new.
@@ -148,24 +145,20 @@ public class StateWriter extends ByteOutput {
     }
 
     /** Returns whether an object has a number in this encoding. */
-    @Internal
     public boolean knows(Object object) {
         return numbers.find(object) != 0;
     }
 
-    @Internal
     public ObjectQueue queue() {
         return queue;
     }
 
     /** Writes the number of a class. */
-    @Internal
     public void putClass(Serializer serializer) {
         putCount(classOf(serializer));
     }
 
     /** Returns the number of a class. Rejects a class that recovery could not instantiate. */
-    @Internal
     public int classOf(Serializer serializer) {
         if (!classes.isReadable(serializer)) {
             throw refusal(whyUnreadable(serializer));
@@ -177,7 +170,6 @@ public class StateWriter extends ByteOutput {
      * Returns the serializer of a class; the name is unrelated to serialized forms. The last result is cached, since
      * consecutive objects mostly have the same class.
      */
-    @Internal
     public Serializer formOf(Class<?> type) {
         Serializer last = lastSerializer;
         if (last == null || type != lastType) {
@@ -189,12 +181,10 @@ public class StateWriter extends ByteOutput {
     }
 
     /** Returns the classes that can be read back; null for any. */
-    @Internal
     public @Nullable StateTypes types() {
         return classes.types();
     }
 
-    @Internal
     public StateOwners owners() {
         return classes.owners();
     }
@@ -210,7 +200,6 @@ public class StateWriter extends ByteOutput {
      * Announces the woven object whose fields are written next. A call may have assigned a new sorted collection to one
      * of them, which must be noted before its comparator is named.
      */
-    @Internal
     public void beginFields(Object holder) {
         if (StateTypes.hasNamedComparators && searchVisitor == null) {
             NamedValueFields.noteBeforeSave(holder);
@@ -218,13 +207,11 @@ public class StateWriter extends ByteOutput {
     }
 
     /** Sets whether the next values belong to fields that a constructor will already have set during recovery. */
-    @Internal
     public void given(boolean isSet) {
         areFieldsGiven = isSet;
     }
 
     /** Returns whether the current fields are ones that a constructor sets; see {@link #given}. */
-    @Internal
     public boolean isGiven() {
         return areFieldsGiven;
     }
@@ -232,7 +219,6 @@ public class StateWriter extends ByteOutput {
     // ---- comparators and clocks
 
     /** Writes the comparator of a sorted collection of the JDK. */
-    @Internal
     public void putComparator(Object collection, @Nullable Comparator<?> order) {
         sortedCollection = collection;
         try {
@@ -271,7 +257,6 @@ public class StateWriter extends ByteOutput {
      * Makes this writer a search, which passes unsaveable values to a visitor instead of rejecting them. The visitor
      * also receives the other comparators and clocks from outside the JDK, and returns whether to skip their contents.
      */
-    @Internal
     public void unsaveable(Predicate<Object> to) {
         searchVisitor = to;
     }
@@ -290,7 +275,6 @@ public class StateWriter extends ByteOutput {
 
     // ---- values that cannot be saved
 
-    @Internal
     public void trace(ReferencePath to) {
         trace = to;
     }
@@ -303,13 +287,11 @@ public class StateWriter extends ByteOutput {
     }
 
     @Override
-    @Internal
     public RuntimeException refusal(String found) {
         return refusal(found, null);
     }
 
     /** As {@link #refusal(String)}, for the case that no object of {@code type} can be saved. */
-    @Internal
     public RuntimeException refusal(String found, @Nullable Class<?> type) {
         return isForCall() && trace == null
                 ? new StateCaptureException(

@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.write.FieldSum;
 import dev.reknit.runtime.encoding.write.HashedClass;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.InstanceLock;
@@ -146,7 +145,6 @@ public final class WrittenHash implements WrittenValues {
         this.fieldSum = new FieldSum(this, table);
     }
 
-    @Internal
     public ObjectTable table() {
         return table;
     }
@@ -207,7 +205,6 @@ public final class WrittenHash implements WrittenValues {
      * Scrambles a value into a term of the sum, and maps 0 to 0. It costs a third of {@link Digest#mix}, which is
      * applied to the total.
      */
-    @Internal
     public static long spread(long value) {
         long product = value * 0x9E3779B97F4A7C15L;
         return product ^ product >>> 29;
@@ -377,7 +374,6 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /** Returns the hash of an object that a field had before the call, without following its references. */
-    @Internal
     public long ofOld(Object value) {
         return spendBudget() ? Digest.of(value) : 0;
     }
@@ -386,7 +382,6 @@ public final class WrittenHash implements WrittenValues {
      * Returns whether recovery preserves an object's identity. It does for mutable objects; a record may become an
      * equal copy.
      */
-    @Internal
     public static boolean keepsIdentity(Object value) {
         return value instanceof Saveable
                 || value instanceof Date
@@ -412,7 +407,6 @@ public final class WrittenHash implements WrittenValues {
     // ---- hashing values: of() handles a direct value, and ofObject() chooses the method for any other kind
 
     /** Returns the hash of a value and of the objects reachable from it within a depth. */
-    @Internal
     public long of(@Nullable Object value, int depth) {
         if (!spendBudget() || value == null) {
             return 0;

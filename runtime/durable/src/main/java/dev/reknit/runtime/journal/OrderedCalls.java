@@ -9,7 +9,6 @@ import dev.reknit.runtime.encoding.FieldNotes;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.journal.commands.Entry;
@@ -365,7 +364,6 @@ public final class OrderedCalls {
     /**
      * Returns whether the arguments of the last {@link #run} had exactly the fields of this version of the application.
      */
-    @Internal
     public boolean hasReadAllArguments() {
         return !Objects.requireNonNull(lastClasses.value).hasSkippedField();
     }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.journal;
 
-import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,6 @@ public final class ReplayException extends RuntimeException {
     }
 
     /** Returns the message without the position and the method. */
-    @Internal
     public String reason() {
         return reason;
     }

@@ -5,7 +5,6 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
-import dev.reknit.runtime.internal.Internal;
 import java.util.Map;
 
 /**
@@ -32,7 +31,6 @@ public final class CircuitBreakerFactory implements PolicyFactory<CircuitBreaker
         return create(annotation, context, Map.of());
     }
 
-    @Internal
     @Override
     public Policy create(CircuitBreaker annotation, PlanContext context, Map<String, Object> options) {
         return new BreakerPolicy(annotation, context, options);

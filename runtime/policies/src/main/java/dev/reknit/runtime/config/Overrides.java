@@ -3,7 +3,6 @@ package dev.reknit.runtime.config;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.internal.ForeignFailures;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.PolicyOptions.Kind;
 import dev.reknit.runtime.internal.PolicyOptions.Option;
@@ -240,7 +239,6 @@ public final class Overrides {
      *
      * @throws SettingException if a value cannot be parsed
      */
-    @Internal
     public Map<String, Object> options(Annotation written, boolean onMethod, Supplier<Set<String>> explicit) {
         String policy = written.annotationType().getSimpleName();
         Compatibility library = settings.isEmpty() ? null : library();
@@ -267,7 +265,6 @@ public final class Overrides {
     }
 
     /** Returns whether {@link #options} has found a flag to be true. */
-    @Internal
     public boolean isSet(String policy, String flag) {
         Setting found = origins.get(policy + '/' + flag);
         return found != null && Values.flag(found);
@@ -376,7 +373,6 @@ public final class Overrides {
     // ---- imported settings
 
     /** Makes a policy take the imported settings of a given instance. Call it before {@link #apply}. */
-    @Internal
     public void importAs(String policy, String name) {
         instanceByPolicy.put(policy, name);
     }
@@ -444,7 +440,6 @@ public final class Overrides {
     }
 
     /** Returns whether an override or a default has set an attribute so far. */
-    @Internal
     public boolean hasSet(String policy, String attribute) {
         return origins.containsKey(policy + '/' + attribute);
     }

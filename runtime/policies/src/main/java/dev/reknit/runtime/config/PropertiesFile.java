@@ -1,6 +1,5 @@
 package dev.reknit.runtime.config;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.io.IOException;
@@ -55,7 +54,6 @@ public final class PropertiesFile {
     }
 
     /** Returns the settings of a file on the class path, without its declarations about the state. */
-    @Internal
     public List<Setting> withoutDeclarations() {
         List<Setting> others = new ArrayList<>();
         for (Setting each : settings) {

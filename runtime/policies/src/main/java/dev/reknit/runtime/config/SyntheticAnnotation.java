@@ -1,6 +1,5 @@
 package dev.reknit.runtime.config;
 
-import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
@@ -109,7 +108,6 @@ public final class SyntheticAnnotation implements InvocationHandler {
     }
 
     /** Returns the names of the attributes that differ from their defaults. */
-    @Internal
     public static Set<String> nonDefault(Annotation annotation) {
         Set<String> names = new HashSet<>();
         for (Method each : attributes(annotation.annotationType())) {

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.event;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.LoggedFailure;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +71,6 @@ public final class Slf4jListener implements Listener {
     }
 
     /** Returns whether the logger of a topic has DEBUG enabled. */
-    @Internal
     public boolean isDebugEnabled(String topic) {
         return logger(topic).isDebugEnabled();
     }
@@ -83,7 +81,6 @@ public final class Slf4jListener implements Listener {
     }
 
     /** Logs an event with the request of its call, unless that is empty. */
-    @Internal
     public void on(Event event, String request) {
         Logger logger = logger(event.topic());
         if (!isEnabled(logger, event.severity())) {

@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a member of a released class that is public only for other packages of its module. The API baseline omits the
+ * Marks a member of an API or SPI type that is public only for other packages of Reknit. The API baseline omits the
  * member, so a later version may change or remove it.
  */
 @Retention(RetentionPolicy.CLASS)

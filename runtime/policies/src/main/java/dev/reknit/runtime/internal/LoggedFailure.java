@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * so it is attached only while the event is published.
  *
  * @param printed whether the log prints its stack trace; if not, the event names only its {@linkplain #classOf class}
- * @hidden Internal; not part of the API.
  */
 public record LoggedFailure(Object event, @Nullable Throwable failure, boolean printed) {
     private static final ThreadLocal<@Nullable LoggedFailure> CURRENT = new ThreadLocal<>();

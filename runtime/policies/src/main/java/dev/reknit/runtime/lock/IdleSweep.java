@@ -25,11 +25,7 @@ public final class IdleSweep implements AutoCloseable {
     private boolean released;
     private boolean closed;
 
-    /**
-     * Deletes the idle names.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** Deletes the idle names. */
     @FunctionalInterface
     public interface Task {
         /** Performs one sweep. */

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.time;
 
-import dev.reknit.runtime.internal.Internal;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.util.concurrent.ThreadFactory;
@@ -25,25 +24,21 @@ public final class Daemons {
     }
 
     /** Returns a task that blocks until the given one has returned normally. Only for the runtime's own threads. */
-    @Internal
     public static Runnable supervised(Runnable task) {
         return new Supervisor(null, task);
     }
 
     /** Returns a task, for one run, that leaves the repetitions of the given one to a scheduler. */
-    @Internal
     public static Runnable supervised(Scheduler scheduler, Runnable task) {
         return new Supervisor(scheduler, task);
     }
 
     /** As {@link Scheduler#schedule}, with supervision. Cancelling also prevents repetitions. */
-    @Internal
     public static Scheduler.Cancellable schedule(Scheduler scheduler, long nanos, Runnable task) {
         return new Supervisor(scheduler, task).start(nanos);
     }
 
     /** Schedules a task, and only then cancels its previous run, which is thus repeated if scheduling fails. */
-    @Internal
     public static Scheduler.Cancellable reschedule(
             Scheduler.@Nullable Cancellable previous, Scheduler scheduler, long nanos, Runnable task) {
         Scheduler.Cancellable next = schedule(scheduler, nanos, task);
@@ -54,7 +49,6 @@ public final class Daemons {
     }
 
     /** As {@link SystemTime#scheduleUpkeep}, with supervision. */
-    @Internal
     public static Scheduler.Cancellable scheduleUpkeep(Scheduler scheduler, long nanos, Runnable task) {
         return schedule((delay, due) -> SystemTime.scheduleUpkeep(scheduler, delay, due), nanos, task);
     }
@@ -63,7 +57,6 @@ public final class Daemons {
      * Makes a pool replace a thread that has died. The pool itself tries that only once, and otherwise leaves its queue
      * unserved until the next task arrives.
      */
-    @Internal
     public static void replaceThreads(ThreadPoolExecutor pool) {
         ThreadFactory factory = pool.getThreadFactory();
         pool.setThreadFactory(worker -> factory.newThread(supervised(new Replacing(pool, worker))));

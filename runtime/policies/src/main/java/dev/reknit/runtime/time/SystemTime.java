@@ -1,6 +1,5 @@
 package dev.reknit.runtime.time;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Unloading;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -48,7 +47,6 @@ public final class SystemTime implements Clock, Scheduler {
     }
 
     /** Sets the listener for the failures of {@linkplain Supervisor supervised} tasks. */
-    @Internal
     public void onFailure(Consumer<Throwable> listener) {
         failed = listener;
     }
@@ -88,7 +86,6 @@ public final class SystemTime implements Clock, Scheduler {
      * Schedules work that no call waits for, such as a poll. The system scheduler postpones it during a
      * {@linkplain #pause pause}.
      */
-    @Internal
     public static Cancellable scheduleUpkeep(Scheduler scheduler, long nanos, Runnable task) {
         return scheduler == INSTANCE && Unloading.IS_POSSIBLE
                 ? PausableTimer.start(nanos, task)
@@ -99,13 +96,11 @@ public final class SystemTime implements Clock, Scheduler {
      * Postpones all {@linkplain #scheduleUpkeep upkeep} until {@link #resume}, and lets idle threads end, because they
      * retain the runtime's class loader. Other tasks still run on time.
      */
-    @Internal
     public static void pause() {
         setPaused(true);
     }
 
     /** Ends a pause, because the runtime is in use again. Otherwise costs one volatile read. */
-    @Internal
     public static void resume() {
         if (paused) {
             setPaused(false);
@@ -122,7 +117,6 @@ public final class SystemTime implements Clock, Scheduler {
     }
 
     /** Returns whether the scheduler is {@linkplain #pause paused}. */
-    @Internal
     public static boolean isPaused() {
         return paused;
     }

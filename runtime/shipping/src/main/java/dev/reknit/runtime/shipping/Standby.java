@@ -1,6 +1,5 @@
 package dev.reknit.runtime.shipping;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.quorum.Quorum;
 import dev.reknit.runtime.quorum.QuorumException;
@@ -502,9 +501,7 @@ public final class Standby implements AutoCloseable {
 
     // ---- Operations on a folder alone
 
-    /**
-     * Makes a standby a store, at the last position of its journal. Nobody is fenced, so it counts as a copy.
-     */
+    /** Makes a standby a store, at the last position of its journal. Nobody is fenced, so it counts as a copy. */
     public static void promote(Folder folder, long position) throws IOException {
         History.of(folder).branch(History.Cause.COPY, position, Instant.EPOCH).saveIn(folder);
         release(folder);
@@ -538,7 +535,6 @@ public final class Standby implements AutoCloseable {
      *
      * @param ownEnd the last position of the store that is replaced; it counts if that store was shipped
      */
-    @Internal
     @SuppressWarnings("exports")
     public static void recordSeen(Folder target, long ownEnd, List<CopyInfo> copies) throws IOException {
         Ticket ticket;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.MapCodec;
 import dev.reknit.runtime.state.codecs.Saved;
 import java.util.ArrayDeque;
@@ -70,7 +69,6 @@ public final class Additions {
     }
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
-    @Internal
     public static void report(Saved<?, ?> copy, WrittenValues to) {
         if (!isPlainCollection(copy.object())) {
             return;

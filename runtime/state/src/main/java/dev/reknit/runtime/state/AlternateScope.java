@@ -3,7 +3,6 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.StandInScope;
-import dev.reknit.runtime.internal.Internal;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.util.function.BiConsumer;
@@ -31,7 +30,6 @@ public final class AlternateScope implements StandInScope {
      * @param save receives the object and the result, within the scope, if the alternate has changed the object's
      *     durable state. If it throws, the alternate is rolled back
      */
-    @Internal
     public static Invoker around(
             MethodHandles.Lookup lookup,
             Method method,

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.ElementsCodec;
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.lang.reflect.Array;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class ArrayLog {
     static final Undo ELEMENT = new ElementUndo();
 
-    @Internal
     public static final Undo WHOLE = new WholeUndo();
 
     /** The longest array that is compared with its copy for the replay hash. Comparing is much slower than copying. */
@@ -225,7 +223,6 @@ public final class ArrayLog {
         }
     }
 
-    @Internal
     public static boolean differs(Object array, Object before) {
         return array instanceof Object[] references
                 ? !ElementsCodec.isSubsequence(references, (Object[]) before)
@@ -249,7 +246,6 @@ public final class ArrayLog {
 
     // ---- arrays of any element type
 
-    @Internal
     public static Object copyOf(Object array) {
         if (array instanceof Object[] references) {
             return references.clone();
@@ -260,7 +256,6 @@ public final class ArrayLog {
         return copy;
     }
 
-    @Internal
     public static long bitsAt(Object array, int index) {
         if (array instanceof int[] ints) {
             return ints[index];
@@ -287,12 +282,10 @@ public final class ArrayLog {
     }
 
     /** Returns whether an element has a value, which is given as a reference or as bits, depending on the array. */
-    @Internal
     public static boolean holds(Object array, int index, @Nullable Object reference, long bits) {
         return array instanceof Object[] references ? references[index] == reference : bitsAt(array, index) == bits;
     }
 
-    @Internal
     public static void set(Object array, int index, @Nullable Object reference, long bits) {
         if (array instanceof @Nullable Object[] references) {
             references[index] = reference;

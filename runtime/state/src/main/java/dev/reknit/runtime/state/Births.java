@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.births.CarriedObjects;
 import dev.reknit.runtime.state.births.TransientFields;
 import java.util.Collections;
@@ -77,26 +76,22 @@ public final class Births {
     }
 
     /** Returns whether a change of a tracked collection needs an entry. */
-    @Internal
     public static boolean logs(Marked collection, UndoLog log) {
         return !isNew(collection, collection.reknit$birth(), log);
     }
 
     /** Like {@link #logs(Marked, UndoLog)}; true outside of calls. */
-    @Internal
     public static boolean logs(Marked collection) {
         UndoLog log = UndoLog.current();
         return log == null || logs(collection, log);
     }
 
     /** Returns whether a collection ends with the call that is being rolled back, so that it can have no conflict. */
-    @Internal
     public static boolean isTemporary(Marked collection, UndoLog log) {
         return log.births.isTemporary(collection, collection.reknit$birth());
     }
 
     /** Like {@link #isTemporary(Marked, UndoLog)}, for any object and the birth that the call has recorded. */
-    @Internal
     public boolean isTemporary(@Nullable Object object, long birth) {
         return isBornSince(log.scopeEpoch(), birth)
                 && object instanceof Marked marked
@@ -135,7 +130,6 @@ public final class Births {
     }
 
     /** A cache of {@link OpenScopes#mayBeReplayed}. */
-    @Internal
     public boolean mayBeReplayed() {
         return refreshed().mayBeReplayed;
     }
@@ -176,7 +170,6 @@ public final class Births {
                 && !isCalled(object);
     }
 
-    @Internal
     public boolean isBornSince(long epoch, long birth) {
         return birth >= BORN && log.epochs().isWithin(epoch, epochOf(birth));
     }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TypeRules;
@@ -94,19 +93,16 @@ public final class CapturableTypes {
     }
 
     /** Returns whether a class, or one of its superclasses, belongs to a library that is woven to log its changes. */
-    @Internal
     public static boolean isWovenLibrary(Class<?> type) {
         return Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type);
     }
 
     /** Has rollbacks read and refill each collection through the view that a function returns for it. */
-    @Internal
     public static void restoreThrough(UnaryOperator<Object> views) {
         Codec.withoutOverrides = views;
     }
 
     /** Returns the role of a field in an object of the given class, woven or not. */
-    @Internal
     @SuppressWarnings("exports") // Only Reknit's modules call this.
     public static FieldRole role(Field field, Class<?> type) {
         return Libraries.role(field, type);

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,6 @@ public interface ChangedObjects {
      *
      * @param key a {@link dev.reknit.runtime.state.keys.ChangedKey}
      */
-    @Internal
     default void changedMutableKey(Object collection, Object key) {
         changed(collection);
     }

@@ -7,7 +7,6 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.state.reserve.ScopeHeadroom;
 import java.lang.invoke.MethodHandles;
@@ -96,7 +95,6 @@ public final class CheckpointGate {
      * Returns the guard of a transaction that a call of this method joins. It behaves as that of an atomic method with
      * default attributes.
      */
-    @Internal
     public CheckpointGate forTransaction() {
         CheckpointGate gate = create(lookup, name, descriptor);
         gate.linked = Objects.requireNonNull(linked).map(CheckpointPlan::forTransaction);
@@ -107,7 +105,6 @@ public final class CheckpointGate {
      * Returns a guard for an atomic call that must not lock its receiver. It is opened without a receiver, but the
      * predicates of {@code self} still test its results.
      */
-    @Internal
     public CheckpointGate detachedFrom(@Nullable Object self) {
         CheckpointGate gate = create(lookup, name, descriptor);
         gate.linked = link().map(plan -> plan.detachedFrom(self));
@@ -209,7 +206,6 @@ public final class CheckpointGate {
     }
 
     /** Returns whether any environment has a connection pool, whose connections calls reserve before they lock. */
-    @Internal
     public static boolean hasPools() {
         return hasPools;
     }

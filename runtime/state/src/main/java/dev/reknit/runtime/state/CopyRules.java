@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
@@ -67,7 +66,6 @@ public final class CopyRules {
     }
 
     /** Returns whether an object logs its changes because its library is woven. That includes its JDK collections. */
-    @Internal
     public static boolean isOfWovenLibrary(@Nullable Object object) {
         return hasWovenLibraries
                 && object instanceof Marked marked
@@ -159,13 +157,11 @@ public final class CopyRules {
     }
 
     /** Returns whether a result of a declared type may be, or lead to, a mutable object. */
-    @Internal
     public static boolean mayBeMutable(Class<?> type) {
         return !(isValueType(type) || OF_VALUES.get(type) || type == BigDecimal.class || type == BigInteger.class);
     }
 
     /** Returns whether an object is a record of values, including BigDecimal, BigInteger and other such records. */
-    @Internal
     public static boolean isRecordOfValues(Object object) {
         return OF_VALUES.get(object.getClass());
     }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.keys.TableChanges;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -79,7 +78,6 @@ abstract class EntryStack {
 
     private int numbersDone;
 
-    @Internal
     public final TableChanges tableChanges() {
         if (tableChanges == null) {
             tableChanges = new TableChanges();

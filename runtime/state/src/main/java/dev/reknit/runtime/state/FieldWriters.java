@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.threads.Separation;
 import dev.reknit.runtime.state.threads.WriteEvidence;
 import java.util.IdentityHashMap;
@@ -44,7 +43,6 @@ public final class FieldWriters {
     /** The fields that another thread has written before a position of the log. */
     private record Earlier(int fields, int position) {}
 
-    @Internal
     public FieldWriters(UndoLog log) {
         this.log = log;
     }
@@ -92,7 +90,6 @@ public final class FieldWriters {
         return writer != 0 && writer != thisThread();
     }
 
-    @Internal
     public static int thisThread() {
         return (int) Thread.currentThread().getId() & Integer.MAX_VALUE;
     }
@@ -105,14 +102,12 @@ public final class FieldWriters {
      * @param inspects whether to change nothing, which only a class with {@linkplain UseLog use barriers} can do
      * @return the object if it is older than this call, and both threads have written one of its fields; otherwise null
      */
-    @Internal
     public @Nullable Tracked undo(boolean inspects) {
         restoresStamp = !inspects;
         return read(inspects);
     }
 
     /** Restores only the stamp from the entry at which the log is positioned. */
-    @Internal
     public void restoreStamp() {
         restoresStamp = true;
         read(/* inspects= */ true);
@@ -179,7 +174,6 @@ public final class FieldWriters {
         return !isInspecting && (foreign & field) == 0;
     }
 
-    @Internal
     public void clear() {
         if (earlier != null) {
             earlier = null;

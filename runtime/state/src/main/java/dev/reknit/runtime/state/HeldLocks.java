@@ -5,7 +5,6 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.UndoPoint;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.time.Clock;
@@ -102,7 +101,6 @@ public abstract class HeldLocks {
     }
 
     /** Records this transaction's use of {@linkplain PoolOrder pools} for an alternate, not for the method it replaces. */
-    @Internal
     public final void usePoolsAs(Site alternate) {
         poolUser = alternate;
     }
@@ -111,7 +109,6 @@ public abstract class HeldLocks {
      * Keeps the outermost call from copying the untracked objects that it reads, because it has not locked its
      * receiver. A rollback would restore such a copy over the commits of other threads.
      */
-    @Internal
     public final void skipCopiesOnRead() {
         skipsCopiesOnRead = true;
     }
@@ -133,17 +130,14 @@ public abstract class HeldLocks {
      * Lets the transaction count the nested calls that have changed an object which {@linkplain
      * CommitListener#joinsTransactions joins} database transactions.
      */
-    @Internal
     protected void joinedCallChanged() {}
 
     /** Returns whether the running code has opted out of the database transaction that ends this one. */
-    @Internal
     protected boolean isSuspended() {
         return false;
     }
 
     /** Returns why changes cannot commit, if the running code is in a second database transaction; otherwise null. */
-    @Internal
     protected @Nullable String innerTransactionRefusal() {
         return null;
     }
@@ -240,7 +234,6 @@ public abstract class HeldLocks {
      * Like {@link #borrow}, but the transaction then holds the lock until it ends. A commit uses this for an object of
      * this process that may contain a changed part. Returns false if a call holds the lock.
      */
-    @Internal
     public final boolean lockIfIdle(Object object, Predicate<Thread> isBackground, Object name) {
         InstanceLock lock = InstanceLock.of(object);
         int heldBefore = lock.getHoldCount();
@@ -408,7 +401,6 @@ public abstract class HeldLocks {
         locks.forEach(to);
     }
 
-    @Internal
     public final void recordWrites(UndoLog log) {
         for (int i = 0; i < locks.size(); i++) {
             locks.get(i).recordWrites(log);
@@ -453,7 +445,6 @@ public abstract class HeldLocks {
         hasLockTimeout = false;
     }
 
-    @Internal
     public final long lockTimeoutNanos() {
         return lockTimeoutNanos;
     }
@@ -492,7 +483,6 @@ public abstract class HeldLocks {
     // ---- savepoints
 
     /** Sets a savepoint. Returns null if this thread is not logging the changes of this transaction. */
-    @Internal
     @SuppressWarnings("exports") // Only Reknit's modules call this.
     public final @Nullable UndoPoint setUndoPoint() {
         UndoLog log = activeLog();
@@ -506,14 +496,12 @@ public abstract class HeldLocks {
      *
      * @return null if this thread is not logging the changes of this transaction
      */
-    @Internal
     public final @Nullable Object progress() {
         UndoLog log = activeLog();
         return log == null ? null : ScopeSavepoint.progress(log);
     }
 
     /** Returns whether this is the thread's transaction, and only savepoints are open within its outermost scope. */
-    @Internal
     public final boolean isBetweenCalls() {
         return current() == this
                 && UndoLog.ofThread().depth() > 0

@@ -6,7 +6,6 @@ import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.locks.Handover;
 import dev.reknit.runtime.state.locks.LockWait;
@@ -143,13 +142,11 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Returns the listener of an object's lock; null if the object is not durable. Creates no lock. */
-    @Internal
     public static @Nullable CommitListener listenerOf(@Nullable Object object) {
         InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
         return lock == null ? null : lock.commitListener;
     }
 
-    @Internal
     public static boolean isDurable(@Nullable Object object) {
         return listenerOf(object) != null;
     }
@@ -215,7 +212,6 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    @Internal
     public int calls() {
         return calls;
     }
@@ -249,7 +245,6 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    @Internal
     public WriteHistory history() {
         WriteHistory known = history;
         return known != null ? known : createHistory();
@@ -262,7 +257,6 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Records the writes of an outermost call for the rollbacks of other threads. The caller holds the lock. */
-    @Internal
     public void recordWrites(UndoLog log) {
         WriteHistory known = history;
         if (known != null) {
@@ -429,19 +423,16 @@ public final class InstanceLock extends ReentrantLock {
      * without a limit. The time restarts with each new holder, so a thread does not fail merely because many
      * transactions queue before it. Not thread-safe.
      */
-    @Internal
     public static final class HolderLimit {
         private final InstanceLock lock;
         private @Nullable HeldLocks lastHolder;
         private long since;
 
-        @Internal
         public HolderLimit(InstanceLock lock) {
             this.lock = lock;
         }
 
         /** Restarts the time if the holder has changed, and returns the nanoseconds that remain. */
-        @Internal
         public long updateRemaining(long now) {
             HeldLocks currentHolder = lock.holder();
             if (currentHolder != lastHolder) {
@@ -459,7 +450,6 @@ public final class InstanceLock extends ReentrantLock {
      *
      * @param sharers the number of tasks among which that wait is divided, unless the lock is {@link #reserve reserved}
      */
-    @Internal
     public boolean tryLockAhead(int sharers) {
         boolean isLocked = super.tryLock();
         Handover waiting = isLocked ? handover : handover();
@@ -489,7 +479,6 @@ public final class InstanceLock extends ReentrantLock {
      *
      * @return whether the action has certainly run
      */
-    @Internal
     public boolean atEndOfCall(Runnable action) {
         if (super.tryLock()) {
             try {
@@ -507,7 +496,6 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Makes calls give way until the next {@link #tryLockAhead}, but at most for some time. */
-    @Internal
     public void reserve(long nanos) {
         handover().reserve(nanos);
     }
@@ -575,7 +563,6 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Names the method or transaction that holds the lock of a durable object, for messages. */
-    @Internal
     public String runningCall() {
         return String.valueOf(holder != null ? holder : lastCall);
     }
@@ -607,7 +594,6 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** As {@link #refuse}, but does not wait: a running call is rejected at its end. */
-    @Internal
     public void refuseAtOnce(String why) {
         refusal = why;
     }
@@ -637,20 +623,17 @@ public final class InstanceLock extends ReentrantLock {
     // ---- the owner and the holder
 
     /** Returns the thread that holds this lock, or null. */
-    @Internal
     public @Nullable Thread owner() {
         return getOwner();
     }
 
     /** Returns whether the owner thread is blocked, waiting or sleeping. Despite the name, it needs no transaction. */
-    @Internal
     public boolean isHolderWaiting() {
         Thread thread = getOwner();
         return thread != null && thread.getState() != Thread.State.RUNNABLE;
     }
 
     /** Returns the transaction that holds this lock until it ends, or null. */
-    @Internal
     public @Nullable HeldLocks holder() {
         return holder;
     }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.changes.Orphans;
 import dev.reknit.runtime.state.changes.Sharers;
 import java.lang.ref.ReferenceQueue;
@@ -638,7 +637,6 @@ public abstract class Keeper {
     }
 
     /** Returns whether an object was in the final state of a keeper that is gone, and has had no keeper since. */
-    @Internal
     public static boolean isOrphan(Object object) {
         return object instanceof Marked part
                 && (part.reknit$mark() & (IN_FINAL_STATE | SHARED)) == IN_FINAL_STATE
@@ -732,7 +730,6 @@ public abstract class Keeper {
     protected void takenBack() {}
 
     /** Called if the state may be half rolled back, and must not be saved. Must neither block nor depend on heap. */
-    @Internal
     protected void rollbackFailed() {}
 
     // ---- locking and decoding marks
@@ -778,7 +775,6 @@ public abstract class Keeper {
     }
 
     /** Returns the keeper with this id, or null if that keeper is closed or not in use. */
-    @Internal
     public static @Nullable Keeper open(long id) {
         Keeper keeper = find(id);
         return keeper == null || keeper.isClosed() ? null : keeper;

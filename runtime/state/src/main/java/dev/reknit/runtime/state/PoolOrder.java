@@ -18,11 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PoolOrder {
     private final List<Pool> pools = new CopyOnWriteArrayList<>();
 
-    /**
-     * The kinds of outermost calls.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** The kinds of outermost calls. */
     public enum Call {
         /** A checkpointed or journaled call, or the first atomic call in a surrounding transaction. */
         OTHER,
@@ -35,11 +31,7 @@ public final class PoolOrder {
         FIRST_ATOMIC
     }
 
-    /**
-     * A connection pool.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** A connection pool. */
     public interface Pool {
         /**
          * Reserves a connection for this thread's call, if the call may need one. A failure of the pool is not thrown.

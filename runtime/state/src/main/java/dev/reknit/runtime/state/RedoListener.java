@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +25,5 @@ public interface RedoListener {
     Runnable compensate(UndoLog log, Consumer<ChangedObjects> restored);
 
     /** Called if such a rollback has thrown, so that the restored objects are unknown. The lock may not be held. */
-    @Internal
     default void compensationFailed() {}
 }

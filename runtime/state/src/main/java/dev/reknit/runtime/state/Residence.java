@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -64,27 +63,22 @@ public interface Residence {
     default void leaveRolledBack() {}
 
     /** Makes the next use of the object reload its state. Needs neither the lock nor heap. */
-    @Internal
     default void discardState() {}
 
     /** Notes the result of a method, which the caller may use after the lock is released. */
-    @Internal
     default void returned(Object result) {}
 
     /** Returns whether an object is not in the state, but has a class that the state can hold. */
-    @Internal
     default boolean mayAdd(Object entity) {
         return false;
     }
 
     /** Saves the object's transient fields, and returns the task by which a rollback restores them; null if none. */
-    @Internal
     default @Nullable Runnable captureCaches() {
         return null;
     }
 
     /** Saves the transient fields of a newly locked object, for a rollback of the innermost open call, if any. */
-    @Internal
     static void captureInOpenCall(Residence object) {
         UndoLog log = UndoLog.ofThread();
         if (log.depth() > 0) {
@@ -97,20 +91,17 @@ public interface Residence {
      *
      * @param check receives the part, and throws to reject the write
      */
-    @Internal
     static void guardWrites(Keeper keeper, Consumer<Object> check) {
         WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
         ScopeSlot.hasWriteGuards = true;
     }
 
     /** Returns whether the store has {@code shared = exact}. */
-    @Internal
     default boolean isExact() {
         return false;
     }
 
     /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
-    @Internal
     default boolean locksForQuery(Class<?> resultType) {
         return false;
     }
@@ -131,8 +122,6 @@ public interface Residence {
 
     /**
      * Ends the outermost call of a thread on shared objects: commits their changes, and releases the retained locks.
-     *
-     * @hidden Internal; not part of the API.
      */
     interface Completion {
         /** Returns the completion of this thread's outermost call; null if it has none yet. */
@@ -146,11 +135,9 @@ public interface Residence {
         }
 
         /** Throws if the changes since a position of the undo log must not be committed. */
-        @Internal
         default void beforeCommit(UndoLog log, int from) {}
 
         /** Returns a hash of the changes that the call has made so far to the parts of exact stores. */
-        @Internal
         default long hashOfExactChanges(UndoLog log) {
             return 0;
         }
@@ -160,7 +147,6 @@ public interface Residence {
          *
          * @param rollBack receives the failure before it is thrown, if it is certain that nothing was stored
          */
-        @Internal
         default void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {}
 
         /**
@@ -169,7 +155,6 @@ public interface Residence {
          * @param isIdle tests whether no call that is still running has an object as its receiver. It is false for all
          *     objects if the outermost call was rolled back
          */
-        @Internal
         default void rolledBack(Predicate<Object> isIdle) {}
 
         /**

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
@@ -111,7 +110,6 @@ public final class Rollback {
     }
 
     /** Returns whether an object keeps its changes, because a woven library has made them outside the state. */
-    @Internal
     public boolean isOutsideState(Object object) {
         return CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object);
     }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +58,6 @@ public abstract class Scope {
      * Throws if the testkit's {@code assertRollsBack} fails the call; the caller then proceeds as if the body had
      * thrown. Needed only by code that begins to commit before it ends the scope.
      */
-    @Internal
     public void bodyReturned() {}
 
     /** Notes the result of a durable object's method, which the caller may change later. Does not end the scope. */

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.changes.UnlockedUse;
 import dev.reknit.runtime.state.touches.PartWalk;
@@ -63,7 +62,6 @@ public abstract class StateParts {
     private volatile @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
-    @Internal
     public enum Membership {
         OUTSIDE,
         UNKNOWN,
@@ -114,7 +112,6 @@ public abstract class StateParts {
     protected abstract void reportExpensive(String place, long size);
 
     /** Returns whether a thread does the store's work, and makes no calls. */
-    @Internal
     public boolean isBackground(Thread thread) {
         return false;
     }
@@ -123,13 +120,11 @@ public abstract class StateParts {
      * Adds a part to those that the durable object compares with their saved contents to find changes. Called when a
      * call on another object has changed or restored the part. Needs no lock.
      */
-    @Internal
     protected void watch(Object part) {}
 
     // ---- membership
 
     /** Whether an object is known to be a part of any of several states. */
-    @Internal
     public static boolean isKnown(List<StateParts> owners, Object object) {
         for (int i = 0; i < owners.size(); i++) {
             if (owners.get(i).isKnown(object)) {
@@ -140,7 +135,6 @@ public abstract class StateParts {
     }
 
     /** Returns the most certain membership that an object has in any of several states. */
-    @Internal
     public static Membership membership(List<StateParts> owners, Object object) {
         Membership best = Membership.OUTSIDE;
         for (int i = 0; i < owners.size() && best != Membership.PART; i++) {
@@ -254,7 +248,6 @@ public abstract class StateParts {
     // ---- use without the lock
 
     /** Lets calls on other objects find this state by one of its unmarked parts. */
-    @Internal
     public final void own(Object part) {
         if (asOwner == null) {
             asOwner = new PartOwners.Owners(new WeakReference<>(this), /* former= */ null);
@@ -263,19 +256,16 @@ public abstract class StateParts {
     }
 
     /** Returns whether this durable object {@linkplain #own owns} a part that no other one may contain. */
-    @Internal
     public final boolean isOnlyOwner(Object part) {
         return PartOwners.isOnlyIn(part, root());
     }
 
     /** Returns whether any state {@linkplain #own owns} an unmarked part. */
-    @Internal
     public static boolean isAnyOwned() {
         return PartOwners.isUsed();
     }
 
     /** Returns the durable objects that may {@linkplain #own own} a part; none if this thread has locked one. */
-    @Internal
     public static List<Object> unlockedOwners(Object part) {
         return PartOwners.unlocked(part).stream()
                 .flatMap(each -> Stream.ofNullable(each.root()))
@@ -283,7 +273,6 @@ public abstract class StateParts {
     }
 
     /** Returns the map of the parts in use without the lock, and creates it on first use. Any thread may call this. */
-    @Internal
     public final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
         if (unlockedUsers == null) {
             hasUnlockedUses = true;
@@ -293,7 +282,6 @@ public abstract class StateParts {
     }
 
     /** Returns whether a running call on another object uses a part, and will report its changes. */
-    @Internal
     public final boolean isUsedWithoutLock(Object part) {
         Map<Object, UnlockedUse.Users> users = unlockedUsers;
         if (users == null) {
@@ -322,7 +310,6 @@ public abstract class StateParts {
      * Returns whether another call may have made the change that the running one has found in an unlocked part. The
      * innermost scope's copy of the part is called <i>stale</i> in that case.
      */
-    @Internal
     public static boolean isUsedByAnother(Object part, UndoLog log) {
         return log.scope(log.depth() - 1).touches().hasOnlyStaleCopy(part);
     }

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.touches.Closures;
@@ -145,7 +144,6 @@ public final class TouchLog {
     }
 
     /** Whether the code of a class, or of an object's class, has these barriers. */
-    @Internal
     public static boolean hasBarriers(Object callee) {
         return HAS_BARRIERS.get(callee instanceof Class<?> type ? type : callee.getClass());
     }

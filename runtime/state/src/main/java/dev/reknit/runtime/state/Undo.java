@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Undo {
     /** The {@linkplain #location location} of an entry that covers its whole object. */
-    @Internal
     public static final Object WHOLE = new Object();
 
     // These fields cache the results of the methods below, which are needed for each entry of each journaled call.
@@ -24,7 +22,6 @@ public abstract class Undo {
     final boolean endsWithHolder = endsWithHolder();
     final boolean isAboutState = isAboutState();
 
-    @Internal
     public final boolean hasCurrentValue = hasCurrentValue();
 
     /**
@@ -37,7 +34,6 @@ public abstract class Undo {
      * Returns whether this entry of a successfully ending scope is redundant, because the enclosing scope has an older
      * one for the same location. May read the entry's values from the log.
      */
-    @Internal
     protected boolean isRedundant(UndoLog log, LogScope ending) {
         return false;
     }
@@ -49,7 +45,6 @@ public abstract class Undo {
      * @param isOldest whether this is the call's first entry for the location, and so has the old contents
      * @param isNewest whether it is the last one
      */
-    @Internal
     protected boolean isReverted(UndoLog log, boolean isOldest, boolean isNewest) {
         return false;
     }
@@ -89,7 +84,6 @@ public abstract class Undo {
     }
 
     /** Reports the {@linkplain #changed changed} object of an entry without a key, given its first reference. */
-    @Internal
     protected void report(Object changed, @Nullable Object first, ChangedObjects to) {
         to.changed(changed);
     }
@@ -108,13 +102,11 @@ public abstract class Undo {
     }
 
     /** Returns the key or index that an entry without {@link #keyAt} covers. Reads its values as {@link #undo} does. */
-    @Internal
     protected @Nullable Object location(UndoLog log) {
         return WHOLE;
     }
 
     /** Returns whether undoing an entry preserves all later changes of other threads. */
-    @Internal
     protected boolean commutes() {
         return false;
     }
@@ -123,37 +115,31 @@ public abstract class Undo {
      * Returns a kind if an older entry of that kind for the same location makes this one {@linkplain RepeatedWrites
      * needless}; null if the entry is always needed.
      */
-    @Internal
     protected @Nullable Undo repeatsAs() {
         return null;
     }
 
     /** Lets the older of two such entries stand for both, given their positions. Returns false if it cannot. */
-    @Internal
     protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
         return true;
     }
 
     /** Returns whether this kind implements {@link #currentValue} and {@link #turn}. */
-    @Internal
     protected boolean hasCurrentValue() {
         return false;
     }
 
     /** Reads the entry, and returns the value of its location, in the form of {@link #inserted} or {@link #replaced}. */
-    @Internal
     protected @Nullable Object currentValue(UndoLog log) {
         throw new UnsupportedOperationException();
     }
 
     /** Returns the turn of the entry's collection, given the arguments of {@link #changed}. */
-    @Internal
     protected long turn(@Nullable Object first, @Nullable Object last) {
         throw new UnsupportedOperationException();
     }
 
     /** What {@link #currentValue} returns in place of a value. */
-    @Internal
     public enum Placeholder {
         UNCHANGED,
         REMOVED,
@@ -161,13 +147,11 @@ public abstract class Undo {
     }
 
     /** Returns the current value for an entry whose key was absent. */
-    @Internal
     protected static @Nullable Object inserted(boolean isPresent, @Nullable Object value) {
         return isPresent ? value : Placeholder.STILL_ABSENT;
     }
 
     /** Returns the current value for an entry that has an old one. */
-    @Internal
     protected static @Nullable Object replaced(@Nullable Object old, boolean isPresent, @Nullable Object value) {
         return !isPresent ? Placeholder.REMOVED : value == old ? Placeholder.UNCHANGED : value;
     }

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.WeavingFormat;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
@@ -148,10 +147,8 @@ public final class UndoLog extends EntryStack {
     private final Touches touches = new Touches(this);
     final FailedRollback failedRollback = new FailedRollback(this);
 
-    @Internal
     public final Births births = new Births(this);
 
-    @Internal
     public final ThreadWrites threads = ThreadWrites.of(this);
 
     private UndoLog(ScopeSlot slot) {
@@ -166,7 +163,6 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Like {@link #current()}, before a change of a tracked collection. Throws if its owner forbids the change. */
-    @Internal
     public static @Nullable UndoLog current(Object collection) {
         ScopeSlot.checkWrite(collection);
         return ScopeSlot.current();
@@ -385,7 +381,6 @@ public final class UndoLog extends EntryStack {
     }
 
     /** The epoch of the innermost scope. */
-    @Internal
     public long scopeEpoch() {
         return epoch;
     }
@@ -415,7 +410,6 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Completes the entry for a change of a collection, unless it only {@linkplain RepeatedWrites repeats} an older one. */
-    @Internal
     public void endChange(Undo undo) {
         end(undo);
         threads.logged(undo);
@@ -565,7 +559,6 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Reads state with logging paused. Unlike {@link #pause}, this also marks a thread that is in no scope. */
-    @Internal
     public static <T> T readPaused(Supplier<T> reading) {
         return ofThread().runPaused(reading);
     }
@@ -727,7 +720,6 @@ public final class UndoLog extends EntryStack {
     }
 
     /** An open scope; 0 is the outermost. */
-    @Internal
     public LogScope scope(int at) {
         return scopes.at(at);
     }
@@ -766,7 +758,6 @@ public final class UndoLog extends EntryStack {
 
     // ---- components
 
-    @Internal
     public OpenScopes scopes() {
         return scopes;
     }
@@ -775,7 +766,6 @@ public final class UndoLog extends EntryStack {
         return epochs;
     }
 
-    @Internal
     public Rollback rollback() {
         return rollback;
     }
@@ -784,7 +774,6 @@ public final class UndoLog extends EntryStack {
         return interim;
     }
 
-    @Internal
     public ArrayMarks arrays() {
         return arrays;
     }

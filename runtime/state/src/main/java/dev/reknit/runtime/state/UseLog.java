@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.threads.LastWrites;
 import dev.reknit.runtime.state.threads.Separation;
 import dev.reknit.runtime.state.threads.WriteEvidence;
@@ -125,7 +124,6 @@ public final class UseLog {
     // ---- for tracked collections
 
     /** Called after a collection has changed. Returns its new {@linkplain LastWrites turn}. */
-    @Internal
     public static long changed(Object collection, long turn, @Nullable UndoLog log) {
         return log == null
                 ? LastWrites.turnAfterUnloggedWrite(turn)
@@ -133,7 +131,6 @@ public final class UseLog {
     }
 
     /** Reports that an entry's change stays, because another thread has built on it. */
-    @Internal
     public static void reportConflict(Object changed, UndoLog log) {
         if (Separation.IS_ON) {
             log.rollback().conflict(changed, null);
@@ -141,20 +138,17 @@ public final class UseLog {
     }
 
     /** Like {@link #reportConflict}, and keeps the collection's older entries too. Returns false if they must be undone anyway. */
-    @Internal
     public static boolean keepsOverwritten(Object collection, UndoLog log) {
         reportConflict(collection, log);
         return Separation.IS_ON && log.rollback().spared.add(collection);
     }
 
     /** Notes that a collection hands out a view of the JDK, whose writes it cannot log. */
-    @Internal
     public static void viewRequested(UndoLog log) {
         WriteEvidence.of(log).uses.viewRequested();
     }
 
     /** Returns whether the failed call may have written through such a view. */
-    @Internal
     public static boolean mayHaveWrittenView(UndoLog log) {
         return WriteEvidence.of(log).uses.mayHaveWrittenView();
     }

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.runtime.state.verify.CopyComparison;
@@ -225,7 +224,6 @@ public final class Verification {
      *     unless a call was rolled back exactly
      * @throws IllegalStateException if the thread is in a trial already
      */
-    @Internal
     public static Consumer<@Nullable Throwable> beginRollbackTrial() {
         RollbackTrial trial = RollbackTrial.begin(UndoLog.ofThread());
         countTrial(1);

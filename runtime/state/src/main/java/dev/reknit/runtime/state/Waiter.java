@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.CheckpointDeadlockException;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.locks.LockOwner;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,7 +50,6 @@ public final class Waiter implements AutoCloseable {
     }
 
     /** Registers a rollback, which goes on without the lock if it finds a deadlock. */
-    @Internal
     public static Waiter ofRollback(Supplier<@Nullable Thread> awaited) {
         return register(new Waiter(awaited, () -> "waits to roll back a nested call", /* givesWay= */ true));
     }
@@ -76,7 +74,6 @@ public final class Waiter implements AutoCloseable {
     }
 
     /** Describes the threads on a stable cycle, from the awaited thread back to this one; empty if there is none. */
-    @Internal
     public List<String> stableCycle() {
         List<String> found = findCycle(/* askJvm= */ true);
         for (int i = 0; i < found.size(); i++) {
@@ -88,7 +85,6 @@ public final class Waiter implements AutoCloseable {
     }
 
     /** Describes a cycle among registered waiters only, without querying the JVM. */
-    @Internal
     public List<String> circleOfWaiters() {
         return findCycle(/* askJvm= */ false);
     }

@@ -13,11 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public interface RemoteFolder extends Folder {
-    /**
-     * An operation was rejected during an outage, and can be repeated.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** An operation was rejected during an outage, and can be repeated. */
     final class UnavailableException extends IOException {
         private static final long serialVersionUID = 1;
 

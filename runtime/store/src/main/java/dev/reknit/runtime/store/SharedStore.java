@@ -36,16 +36,11 @@ public interface SharedStore extends AutoCloseable {
      * @param hasOutbox whether the object counts as {@link SharedStore#undelivered} until it is drained
      * @param whenWanted runs repeatedly while another process waits for the object, and when it is lost; must not block
      * @param whileWaiting runs repeatedly while this thread waits for another process, and may throw to end that
-     * @hidden Internal; not part of the API.
      */
     record Request(
             List<String> formerNames, boolean movable, boolean hasOutbox, Runnable whenWanted, Runnable whileWaiting) {}
 
-    /**
-     * An acquired object. Closing its store releases it.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** An acquired object. Closing its store releases it. */
     interface Ownership {
         /** Returns the object's store. */
         Store store();

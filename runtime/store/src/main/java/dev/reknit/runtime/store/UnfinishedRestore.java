@@ -1,6 +1,5 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.internal.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +31,6 @@ public final class UnfinishedRestore implements Folder {
     }
 
     /** Returns whether a folder has or had a store, so that a restore to it replaces that store, and is no copy. */
-    @Internal
     public static boolean isInPlace(Folder folder) throws IOException {
         return folder.list().stream()
                 .anyMatch(each ->

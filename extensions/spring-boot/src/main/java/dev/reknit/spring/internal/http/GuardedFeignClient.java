@@ -27,11 +27,7 @@ public record GuardedFeignClient(Client client) implements Client {
         return new Guarding();
     }
 
-    /**
-     * Feign calls a capability by reflection, so its class must be public.
-     *
-     * @hidden Internal; not part of the API.
-     */
+    /** Feign calls a capability by reflection, so its class must be public. */
     public static final class Guarding implements Capability {
         @Override
         public Client enrich(Client client) {

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -23,7 +22,6 @@ public final class Shown extends ObjectOutputStream {
     }
 
     /** Returns the {@linkplain #setLabel label} of a collection; null if it has none. */
-    @Internal
     public static @Nullable Object label(Object collection) {
         if (collection instanceof TrackedTreeSet<?> set) {
             return set.label;
@@ -39,7 +37,6 @@ public final class Shown extends ObjectOutputStream {
      *
      * @return false for any other collection
      */
-    @Internal
     public static boolean setLabel(Object collection, Object label) {
         if (collection instanceof TrackedTreeSet<?> set) {
             set.label = label;

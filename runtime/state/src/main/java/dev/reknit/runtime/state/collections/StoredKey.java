@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.internal.Internal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -60,7 +59,6 @@ public final class StoredKey {
      * Returns whether a hash table is known to have held a key whose hash code may change. Concurrent and untracked
      * tables do not record that.
      */
-    @Internal
     public static boolean hasHeldUnstableKey(Object table) {
         if (table instanceof TrackedLinkedHashMap<?, ?> map) {
             return map.chain.hasUnstableKeys();
