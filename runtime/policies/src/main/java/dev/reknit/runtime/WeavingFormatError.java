@@ -25,7 +25,9 @@ final class WeavingFormatError extends Error {
     static Error of(Class<?> woven, int format) {
         String file = "/" + woven.getName().replace('.', '/') + ".class";
         URL found = woven.getResource(file);
-        String place = found == null ? "" : " in " + found.toString().replace("!" + file, "").replace(file, "");
+        String place = found == null
+                ? ""
+                : " in " + found.toString().replace("!" + file, "").replace(file, "");
         return new WeavingFormatError(woven.getName() + place + " " + WeavingFormat.mismatch(format));
     }
 }

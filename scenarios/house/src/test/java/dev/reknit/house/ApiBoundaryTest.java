@@ -3,7 +3,6 @@ package dev.reknit.house;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.api.SupportedTypes.Tier;
-import java.io.IOException;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;

@@ -38,7 +38,8 @@ class LinkageTest {
         Set<String> signatures = new TreeSet<>();
         for (Source each : LINKAGE) {
             for (Path classFile : classFilesOf(each)) {
-                new ClassReader(Files.readAllBytes(classFile)).accept(new Signatures(signatures), ClassReader.SKIP_CODE);
+                new ClassReader(Files.readAllBytes(classFile))
+                        .accept(new Signatures(signatures), ClassReader.SKIP_CODE);
             }
         }
         CRC32 checksum = new CRC32();
@@ -74,7 +75,8 @@ class LinkageTest {
         Path classes = House.root().resolve(type.path().replaceFirst("src/main/.*", "target/classes"));
         String pattern = ".*/" + internalName(type) + "(\\$\\w+)*\\.class";
         try (Stream<Path> files = Files.walk(classes)) {
-            List<Path> found = files.filter(each -> each.toString().replace('\\', '/').matches(pattern))
+            List<Path> found = files.filter(
+                            each -> each.toString().replace('\\', '/').matches(pattern))
                     .toList();
             assertThat(found).as("class files of %s", type.path()).isNotEmpty();
             return found;

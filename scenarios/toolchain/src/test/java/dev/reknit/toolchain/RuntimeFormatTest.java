@@ -75,7 +75,12 @@ class RuntimeFormatTest {
         String format = "package dev.reknit.runtime; public class %s { public static final int NUMBER = %d; }"
                 .formatted(type, WeavingFormat.NUMBER + offset);
         Map<String, String> sources = Map.of(
-                "Woven", "package dev.reknit.runtime; @interface Woven {}", "Api", "package dev.reknit; class Api {}", type, format);
+                "Woven",
+                "package dev.reknit.runtime; @interface Woven {}",
+                "Api",
+                "package dev.reknit; class Api {}",
+                type,
+                format);
         Path manifest = Files.writeString(
                 folder.resolve("manifest"), "Implementation-Version: 0.0.9\nImplementation-Build: 0123456789\n");
         Path jar = folder.resolve("runtime.jar");

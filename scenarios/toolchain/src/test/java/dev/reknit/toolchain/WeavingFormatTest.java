@@ -80,7 +80,8 @@ class WeavingFormatTest {
     void classesOfThisFormat_run(boolean withAgent) throws Exception {
         String output = run(withAgent, CLASSES, weaveSources());
 
-        assertThat(outcomes(output)).isEqualTo(CLASSES.stream().map("ran "::concat).toList());
+        assertThat(outcomes(output))
+                .isEqualTo(CLASSES.stream().map("ran "::concat).toList());
         assertThat(folder.resolve("reknit-store")).exists();
     }
 
@@ -94,7 +95,9 @@ class WeavingFormatTest {
         assertThat(outcomes(output))
                 .zipSatisfy(CLASSES, (outcome, name) -> assertRejects(outcome, name, jar, isNumbered));
         assertThat(folder.resolve("reknit-store")).doesNotExist();
-        assertThat(output.contains("ERROR")).as("whether the agent logs an error").isEqualTo(withAgent);
+        assertThat(output.contains("ERROR"))
+                .as("whether the agent logs an error")
+                .isEqualTo(withAgent);
     }
 
     /** Recovery would create the part without a constructor. */
@@ -186,7 +189,9 @@ class WeavingFormatTest {
     private Path weaveSources() throws Exception {
         Build library = new Build(folder.resolve("library"), Map.of("Node", source("Node")));
         Build shop = new Build(
-                Files.createTempDirectory(folder, "shop"), Map.of("Shop", source("Shop"), "Line", source("Line")), library.classes);
+                Files.createTempDirectory(folder, "shop"),
+                Map.of("Shop", source("Shop"), "Line", source("Line")),
+                library.classes);
         shop.weave(false);
         byte[] node = library.files().get(NODE + ".class");
         ClassIndex jdk = ClassIndex.of(null);

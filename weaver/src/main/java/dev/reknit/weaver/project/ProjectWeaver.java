@@ -103,7 +103,8 @@ public final class ProjectWeaver {
         ModuleDeclaration module = declareRuntime(needed);
         List<RuntimePart> available =
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
-        String otherRuntime = !wovenClasses.isEmpty() && RuntimeFormat.differsOn(index) ? classPath.runtimeRelease() : null;
+        String otherRuntime =
+                !wovenClasses.isEmpty() && RuntimeFormat.differsOn(index) ? classPath.runtimeRelease() : null;
         return new WovenProject(
                 rewritten,
                 libraryClasses,

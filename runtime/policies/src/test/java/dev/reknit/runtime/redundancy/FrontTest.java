@@ -131,8 +131,8 @@ class FrontTest {
                 (All) RedundantField.create(MethodHandles.lookup(), "turns").instance(this);
 
         @Redundant(from = "all", strategy = Strategy.LEAST_LOADED)
-        final All leastLoaded =
-                (All) RedundantField.create(MethodHandles.lookup(), "leastLoaded").instance(this);
+        final All leastLoaded = (All)
+                RedundantField.create(MethodHandles.lookup(), "leastLoaded").instance(this);
 
         Service(All... all) {
             this.all = List.of(all);

@@ -493,8 +493,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
-        TreeSet<String> words =
-                new TreeSet<>(List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, ACCEPT_LOSS, "maxLogBytes", "cacheBytes", "cacheIdle"));
+        TreeSet<String> words = new TreeSet<>(
+                List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, ACCEPT_LOSS, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }

@@ -120,7 +120,8 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
     }
 
     private static boolean declares(Class<?> type, String field) {
-        return Stream.of(type.getDeclaredFields()).anyMatch(each -> each.getName().equals(field));
+        return Stream.of(type.getDeclaredFields())
+                .anyMatch(each -> each.getName().equals(field));
     }
 
     // Implemented by hand, since the generated methods take 20 ms to link.
