@@ -23,7 +23,7 @@ final class AsWoven {
             R result;
             try {
                 if (run == null) {
-                    gate.enter(self);
+                    var unused = gate.begin(self);
                 }
                 result = body.call();
             } catch (Throwable failure) {
@@ -42,7 +42,7 @@ final class AsWoven {
     static <R> R stage(Gate gate, Object self, Object[] arguments, Callable<R> body) {
         R stage;
         try {
-            gate.enter(self);
+            var unused = gate.begin(self);
             stage = body.call();
         } catch (Throwable failure) {
             return (R) gate.stageFailed(null, null, failure, self, arguments);
