@@ -19,7 +19,7 @@ final class GateLoop {
             Object result;
             try {
                 if (run == null) {
-                    gate.enter(self);
+                    var unused = gate.begin(self);
                 }
                 result = body.run();
             } catch (Throwable failure) {

@@ -337,6 +337,11 @@ public final class StoredGraph {
         return scan;
     }
 
+    /** Returns the number of bytes held in memory. */
+    public long held() {
+        return held;
+    }
+
     /** Returns the total length of the object records. */
     public int size() {
         return (int) Math.min(Integer.MAX_VALUE - 16, size);
