@@ -32,7 +32,7 @@ class ClientFailuresTest {
     static class Client {
         private int attempts;
 
-        @Classify(HttpFailures.class)
+        @Classify(value = HttpFailures.class, connectsOnce = true)
         @Retry(maxRetries = 2, jitter = 0)
         void send(HttpMethod method, IOException failure) {
             attempts++;
