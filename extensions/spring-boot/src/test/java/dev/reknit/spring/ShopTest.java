@@ -352,7 +352,8 @@ class ShopTest {
                 .contains("json");
         assertThat(new ReknitEndpoint(anybody -> true).program(SecurityContext.NONE))
                 .asString()
-                .contains("<b>geheim</b>", "Mirror#0");
+                .contains("#" + Integer.toHexString("<b>geheim</b>".hashCode()), "Mirror#0")
+                .doesNotContain("geheim");
         Reference.reachabilityFence(tenants);
     }
 }

@@ -163,7 +163,7 @@ class BreakerCompanyTest {
     private static @Nullable Throwable failureOfAnotherMethod(Mode mode, Guarded guarded) {
         Script script = Script.giving("done");
         return mode == Mode.BLOCKING
-                ? catchThrowable(() -> guarded.detour(script))
+                ? catchThrowable(() -> guarded.begun(script))
                 : catchThrowable(() -> guarded.call(script));
     }
 

@@ -47,14 +47,12 @@ class ExactSumsTest {
     /** How the method was woven. */
     enum Woven {
         WITH_SLOTS,
-        WITHOUT_SLOTS,
-        WITHOUT_SLOTS_BY_AN_EARLIER_RELEASE;
+        WITHOUT_SLOTS;
 
         private @Nullable Object call(Guarded guarded, Script script) throws Throwable {
             return switch (this) {
                 case WITH_SLOTS -> guarded.call(script);
                 case WITHOUT_SLOTS -> guarded.begun(script);
-                case WITHOUT_SLOTS_BY_AN_EARLIER_RELEASE -> guarded.detour(script);
             };
         }
     }

@@ -32,17 +32,15 @@ class SystemCountsTest {
     void switchedOn_methodsAlreadyCalledAreCounted() throws Throwable {
         Guarded guarded = Play.guarded(CalledBefore.class);
         call(guarded, 3);
-        assertThat(returned(guarded, "detour")).isZero();
+        assertThat(returned(guarded, "begun")).isZero();
         metrics.countSuccesses(true);
         call(guarded, 4);
         assertThat(returned(guarded, "call")).isEqualTo(4);
         assertThat(returned(guarded, "begun")).isEqualTo(4);
-        assertThat(returned(guarded, "detour")).isEqualTo(4);
         metrics.countSuccesses(false);
         call(guarded, 5);
         assertThat(returned(guarded, "call")).isEqualTo(4);
         assertThat(returned(guarded, "begun")).isEqualTo(4);
-        assertThat(returned(guarded, "detour")).isEqualTo(4);
     }
 
     @Test
@@ -51,7 +49,7 @@ class SystemCountsTest {
         Guarded guarded = Play.guarded(LoadedAfter.class);
         call(guarded, 3);
         assertThat(returned(guarded, "call")).isEqualTo(3);
-        assertThat(returned(guarded, "detour")).isEqualTo(3);
+        assertThat(returned(guarded, "begun")).isEqualTo(3);
     }
 
     @Test
@@ -70,7 +68,6 @@ class SystemCountsTest {
         for (int i = 0; i < times; i++) {
             assertThat(guarded.call(Script.giving("done"))).isEqualTo("done");
             assertThat(guarded.begun(Script.giving("done"))).isEqualTo("done");
-            assertThat(guarded.detour(Script.giving("done"))).isEqualTo("done");
         }
     }
 
