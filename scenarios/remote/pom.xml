@@ -14,6 +14,11 @@
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-weaver</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-reactor</artifactId>
             <scope>test</scope>
         </dependency>

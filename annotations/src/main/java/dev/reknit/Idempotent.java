@@ -20,6 +20,8 @@ import java.lang.annotation.Target;
  * {@link Classify#connectsOnce()}, and a failure that shows that its single request was not executed.
  *
  * <p>Once such a call has started, the calls around it are not repeated either, unless they are declared idempotent.
+ * On a type, that holds for all its methods, except private ones and {@code equals}, {@code hashCode} and
+ * {@code toString}.
  *
  * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. {@code @Resilient},
  * pools and {@code HttpFailures} read the HTTP method from a request among the arguments, or from the annotation of a

@@ -1,5 +1,7 @@
 package com.acme;
 
+import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.FailedCall;
 import dev.reknit.Fallback;
 import dev.reknit.FallbackHandler;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -219,6 +222,32 @@ public class Uploads {
     public String held(List<InputStream> data) throws IOException {
         connect();
         return upload(new String(data.get(0).readAllBytes()));
+    }
+
+    @Retry(jitter = 0)
+    public String variable(Object... values) throws IOException {
+        return upload(String.valueOf(values.length));
+    }
+
+    @Retry(jitter = 0)
+    public String appended(StringBuilder text) throws IOException {
+        return upload(text.append('x').toString());
+    }
+
+    /** Appends to its argument, and fails once. */
+    public static class Restoring {
+        @Ephemeral
+        private final AtomicInteger attempts = new AtomicInteger();
+
+        @Retry(jitter = 0)
+        @Checkpointed(arguments = true)
+        public String restored(StringBuilder text) throws IOException {
+            text.append('x');
+            if (attempts.incrementAndGet() == 1) {
+                throw new IOException("broken");
+            }
+            return text.toString();
+        }
     }
 
     @Fallback(lastKnownGood = true)

@@ -43,7 +43,7 @@ final class LeftToAspectJ {
                 plan.durable() == null ? Problem.Severity.WARNING : Problem.Severity.ERROR,
                 plan.type().binaryName(),
                 "",
-                first.values().name(),
+                first.values().writtenName(),
                 null,
                 null,
                 "left to AspectJ, whose aspect dev.reknit.aspectj.ReknitAspect is woven into the class"

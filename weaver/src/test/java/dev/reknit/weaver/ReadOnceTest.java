@@ -24,13 +24,18 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
+import javax.sql.rowset.RowSetProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +216,53 @@ class ReadOnceTest {
             assertThat(catchThrowable(() -> call("append", channel))).hasMessage("broken");
         }
         assertThat(file).hasContent("abc");
+    }
+
+    @Test
+    void argumentContainsAStreamOrCursor_isNotRetried() throws Throwable {
+        Object stream = Given.BYTES.make();
+        Object rows = RowSetProvider.newFactory().createCachedRowSet();
+        for (Object each : List.of(stream, rows, Map.of("file", List.of(Optional.of(stream))))) {
+            set("broken", 1);
+            assertThat(catchThrowable(() -> call("variable", new Object[] {1, null, each})))
+                    .hasMessage("broken");
+        }
+    }
+
+    @Test
+    void argumentContainsOnlyValues_isRetried() throws Throwable {
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(cycle);
+        List<Object> lazy = new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                throw new AssertionError("loaded");
+            }
+
+            @Override
+            public int size() {
+                throw new AssertionError("loaded");
+            }
+        };
+        set("broken", 1);
+
+        assertThat(call("variable", new Object[] {null, new StringBuilder(), cycle, lazy}))
+                .isEqualTo("4");
+    }
+
+    @Test
+    void attemptHasAppended_isRetriedOnlyAfterARollback() throws Throwable {
+        StringBuilder text = new StringBuilder();
+        set("broken", 1);
+        assertThat(catchThrowable(() -> call("appended", text))).hasMessage("broken");
+        assertThat(text).hasToString("x");
+
+        uploads = uploads.getClass()
+                .getClassLoader()
+                .loadClass(Uploads.Restoring.class.getName())
+                .getConstructor()
+                .newInstance();
+        assertThat(call("restored", new StringBuilder("a"))).isEqualTo("ax");
     }
 
     @Test

@@ -150,6 +150,11 @@ public final class PooledMethod implements Guarded {
         if (Proxy.isProxyClass(member)) {
             return guarded.equals(method); // The proxy applies the annotations of the interface.
         }
+        if (member.isHidden() && guarded.isSynthetic()) {
+            // The class of a lambda does not name its body, which is certain to be guarded only by this declaration.
+            Idempotent declared = Declared.of(method).annotation(Idempotent.class);
+            return declared != null && !declared.value() && member.isNestmateOf(guarded.getDeclaringClass());
+        }
         Method implementation = implementationIn(member);
         if (implementation == null || !implementation.isBridge()) {
             return guarded.equals(implementation);

@@ -382,9 +382,10 @@ class ArchitectureTest {
     /** For each package of the runtime, the packages that it uses; the root is "". */
     private static Map<String, Set<String>> arrowsOfTheRuntime() {
         Map<String, Set<String>> arrows = new TreeMap<>();
-        for (String each : List.of("client", "event", "input", "internal", "metrics", "repeat", "time")) {
+        for (String each : List.of("client", "event", "internal", "metrics", "repeat", "time")) {
             arrows.put(each, Set.of());
         }
+        arrows.put("input", Set.of("client"));
         arrows.put("context", Set.of("event"));
         arrows.put("view", Set.of("time"));
         arrows.put("config", Set.of("event", "time", "view"));

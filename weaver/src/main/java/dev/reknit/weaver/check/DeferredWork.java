@@ -69,6 +69,12 @@ public final class DeferredWork {
                 && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
     }
 
+    /** Whether the method returns a task that starts only when it is subscribed to or run, unlike a future. */
+    public static boolean startsLater(MethodModel method, ClassIndex index) {
+        return returnsTask(method, index)
+                && !new Types(index).isAny(method.result().getInternalName(), List.of(FUTURE, STAGE));
+    }
+
     /** Returns why policies cannot guard a method that returns a task without an adapter; empty for other methods. */
     public static Optional<String> refusal(MethodModel method, ClassIndex index) {
         String remedy = returnsObjectOtherThanStage(method) ? remedyForTask(method.result(), index) : "";

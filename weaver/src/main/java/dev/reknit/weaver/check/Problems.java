@@ -82,12 +82,13 @@ public final class Problems {
             @Nullable String found,
             @Nullable String allowed,
             String message) {
-        String name = at.annotation().name();
         all.add(new Problem(
                 severity,
                 at.type().binaryName(),
                 at.member(),
-                attribute.isEmpty() ? name : name + "." + attribute,
+                attribute.isEmpty()
+                        ? at.annotation().writtenName()
+                        : at.annotation().writtenName(attribute),
                 found,
                 allowed,
                 message,

@@ -38,7 +38,7 @@ public final class LoadedRefusals {
             if (reason.isEmpty()) {
                 methods.add(each);
             } else {
-                String policy = each.applied().get(0).values().name();
+                String policy = each.applied().get(0).values().writtenName();
                 Problem problem = refusal(plan, each.method().display(), policy, reason.get());
                 problems.add(problem);
                 if (each.isRecorded()) { // A workflow or step must not run without being recorded.

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.model;
 
+import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -44,6 +45,25 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
     /** The simple name of the annotation. */
     public String name() {
         return type.getSimpleName();
+    }
+
+    /** The simple name of the annotation that the user has written, which is {@code Resilient} for one of its parts. */
+    public String writtenName() {
+        return written.presets() == null ? name() : "Resilient";
+    }
+
+    /** Returns the annotation and an attribute as the user writes them, such as {@code Resilient.timeout}. */
+    public String writtenName(String attribute) {
+        if (written.presets() != null) {
+            for (Map.Entry<String, String> each :
+                    ResilientParts.attributes(name()).entrySet()) {
+                if (each.getValue().equals(attribute)) {
+                    return writtenName() + "." + each.getKey();
+                }
+            }
+        }
+        // The other attributes of a part are set by rules and settings, under the name of the part.
+        return name() + "." + attribute;
     }
 
     /**

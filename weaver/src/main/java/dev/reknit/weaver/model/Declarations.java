@@ -136,7 +136,7 @@ public final class Declarations {
      * Whether a method is {@code equals}, {@code hashCode} or {@code toString}. Collections call these, and an
      * interface's policies are not meant for them.
      */
-    private static boolean isOfObject(MethodModel method) {
+    public static boolean isOfObject(MethodModel method) {
         return OBJECT_METHODS.contains(method.name() + method.descriptor());
     }
 

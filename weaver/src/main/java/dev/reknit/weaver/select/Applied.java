@@ -44,6 +44,12 @@ public record Applied(
         return source == Source.CLASS && (inheritedFrom == null || inheritedFrom.indexOf('(') < 0);
     }
 
+    /** Returns whether this is {@code @Idempotent(false)}. A value of the wrong type counts, so that it is reported. */
+    boolean forbidsRepeats() {
+        return guard == PolicyAnnotation.IDEMPOTENT
+                && !Boolean.TRUE.equals(values.written().values().getOrDefault("value", true));
+    }
+
     /** Creates an instance to which no rule contributes. */
     static Applied plain(
             PolicyAnnotation guard, AnnotationValues values, Source source, @Nullable String inheritedFrom) {

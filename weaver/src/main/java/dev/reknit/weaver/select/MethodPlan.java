@@ -2,9 +2,11 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.Way;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
 import java.util.List;
+import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +32,22 @@ public record MethodPlan(
     }
 
     /**
-     * Returns whether the method, or one that it implements, is declared not idempotent. Enclosing retries are informed
-     * of this when the method starts.
+     * Returns whether the method, one that it implements, or its type is declared not idempotent. Enclosing retries are
+     * informed of this when the method starts.
      */
     boolean forbidsRepeats() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
-        if (declared == null || declared.isOfType()) {
-            return false;
-        }
-        // A value of the wrong type keeps the method in the plan, where it is reported.
-        return !Boolean.TRUE.equals(declared.values().written().values().getOrDefault("value", true));
+        return declared != null && declared.forbidsRepeats() && (!declared.isOfType() || isOperation(method));
+    }
+
+    /**
+     * Returns whether the {@code @Idempotent(false)} of a type applies to a method without a policy. A private method
+     * is only a part of such a call, unless it is the body of a lambda.
+     */
+    static boolean isOperation(MethodModel method) {
+        return !method.isInitializer()
+                && !Declarations.isOfObject(method)
+                && (!method.has(Opcodes.ACC_PRIVATE) || method.has(Opcodes.ACC_SYNTHETIC));
     }
 
     /** Returns whether the method has a policy in the state tier. */
@@ -94,8 +102,8 @@ public record MethodPlan(
 
     /**
      * Returns whether a call may have to mark the enclosing calls, so that they do not repeat it. Unlike
-     * {@link #forbidsRepeats}, this includes the class's {@code @Idempotent(false)}, and a classifier, which decides
-     * for each call. Those two do not give a method an attempts tier on their own.
+     * {@link #forbidsRepeats}, this includes a classifier, which decides for each call, and does not give a method an
+     * attempts tier on its own.
      */
     private boolean mayMarkCallers() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);

@@ -54,7 +54,8 @@ final class Multiplied {
                         new Subject(type, each.method(), null, retry(each).values(), index),
                         "is recursive, so its attempts multiply at each level: up to "
                                 + (attempts == ENDLESS ? "endlessly many" : attempts + "^n for a call n levels deep")
-                                + "; move @Retry to a method that starts the recursion, or to the step that can fail");
+                                + "; move @" + retry(each).values().writtenName()
+                                + " to a method that starts the recursion, or to the step that can fail");
             } else if (within > 1) {
                 Applied retry = retry(each);
                 long all = Math.min(ENDLESS, within * attempts(retry));
@@ -67,7 +68,8 @@ final class Multiplied {
                                         ? "endlessly many"
                                         : all)
                                 + " for one call, unless settings change maxRetries;"
-                                + " remove @Retry from one of them, or put one on the class for both");
+                                + " remove @" + retry.values().writtenName()
+                                + " from one of them, or put one on the class for both");
             }
         }
         return problems.all();

@@ -95,6 +95,11 @@ final class Origins {
                         .ifPresent(each -> applied.add(applied(guard, each, /* isOnMethod= */ false)));
             }
         }
+        for (Applied each : applied) {
+            if (each.forbidsRepeats()) {
+                return applied;
+            }
+        }
         return MethodPlan.effective(applied);
     }
 

@@ -129,8 +129,8 @@ final class QualifierLookup {
                 return true;
             }
         }
-        return owner.isInterface()
-                || method.annotation(PolicyAnnotation.IDEMPOTENT.descriptor()).isPresent();
+        Declarations.Found declared = find(owner, method, PolicyAnnotation.IDEMPOTENT);
+        return owner.isInterface() || (declared != null && (declared.on() != null || MethodPlan.isOperation(method)));
     }
 
     /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */

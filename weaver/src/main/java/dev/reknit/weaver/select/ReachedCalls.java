@@ -1,6 +1,7 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -25,17 +26,38 @@ final class ReachedCalls {
     /** Limits the class files that are read for one method. The nearest classes come first. */
     private static final int MAX_CLASSES = 50;
 
+    private static final String RETROFIT_CALL = "retrofit2/Call";
+
+    /** The types through which the supported clients send a request, including requests that are ready to be sent. */
     private static final Set<String> HTTP_CLIENTS = Set.of(
             "java/net/http/HttpClient",
             "java/net/HttpURLConnection",
             "javax/net/ssl/HttpsURLConnection",
             "okhttp3/Call",
+            "okhttp3/Call$Factory",
+            "okhttp3/Interceptor$Chain",
+            "feign/Client",
+            "feign/AsyncClient",
+            "org/apache/hc/client5/http/async/HttpAsyncClient",
             "org/apache/hc/client5/http/classic/HttpClient",
+            "org/apache/hc/client5/http/fluent/Async",
+            "org/apache/hc/client5/http/fluent/Executor",
+            "org/apache/hc/client5/http/fluent/Request",
             "org/apache/hc/client5/http/impl/classic/CloseableHttpClient",
+            "org/apache/hc/core5/http/impl/bootstrap/HttpAsyncRequester",
+            "org/apache/hc/core5/http/impl/bootstrap/HttpRequester",
+            "org/springframework/http/client/ClientHttpRequest",
+            "org/springframework/http/client/ClientHttpRequestExecution",
+            "org/springframework/http/client/reactive/ClientHttpConnector",
             "org/springframework/web/client/RestClient",
+            "org/springframework/web/client/RestClient$RequestHeadersSpec",
+            "org/springframework/web/client/RestClient$ResponseSpec",
             "org/springframework/web/client/RestOperations",
             "org/springframework/web/client/RestTemplate",
-            "org/springframework/web/reactive/function/client/WebClient");
+            "org/springframework/web/reactive/function/client/ExchangeFunction",
+            "org/springframework/web/reactive/function/client/WebClient",
+            "org/springframework/web/reactive/function/client/WebClient$RequestHeadersSpec",
+            "org/springframework/web/reactive/function/client/WebClient$ResponseSpec");
 
     /** The methods by which an object serves as a task, in Java and in Kotlin. */
     private static final Set<String> TASK_METHODS =
@@ -66,16 +88,57 @@ final class ReachedCalls {
     /** Returns the name of a method by which a call may send an undeclared HTTP request; null if none is found. */
     @Nullable
     String findHttpRequest(Use start) {
+        String retrofitCall = null;
+        boolean hasAnnotatedRequest = false;
         for (Use each : reachedFrom(List.of(start), /* entersHttpCalls= */ false)) {
-            Callee callee = HTTP_CLIENTS.contains(each.owner()) ? null : resolve(each);
-            if (HTTP_CLIENTS.contains(each.owner())
-                    || (callee != null
-                            && Requests.ofAnnotations(callee.method, index) == Idempotency.NOT_IDEMPOTENT
-                            && !declaresItsRequests(callee))) {
+            Callee callee = resolve(each);
+            Idempotency annotated =
+                    callee == null ? Idempotency.NO_REQUEST : Requests.ofAnnotations(callee.method, index);
+            if (callee != null && annotated == Idempotency.NOT_IDEMPOTENT && !declaresItsRequests(callee)) {
                 return name(each);
             }
+            hasAnnotatedRequest |= annotated != Idempotency.NO_REQUEST;
+            if (callee == null || !application.has(callee.owner.name())) {
+                if (sendsRequest(each)) {
+                    return name(each);
+                }
+                if (each.owner().equals(RETROFIT_CALL) || firstParameter(each).equals(RETROFIT_CALL)) {
+                    retrofitCall = name(each);
+                }
+            }
         }
-        return null;
+        // The method of the client interface that creates a call of Retrofit shows its request.
+        return hasAnnotatedRequest ? null : retrofitCall;
+    }
+
+    /** Returns whether a method of a library belongs to a client, overrides one that does, or extends one in Kotlin. */
+    private boolean sendsRequest(Use call) {
+        // A plain URLConnection may read a file, and sends a POST only with a body.
+        if (HTTP_CLIENTS.contains(call.owner())
+                || (call.owner().equals("java/net/URLConnection") && call.name().equals("getOutputStream"))) {
+            return true;
+        }
+        ClassModel owner = find(call.owner());
+        if (owner == null || call.name().equals("<init>")) {
+            return false;
+        }
+        for (ClassModel each : lookup.withSupertypes(owner)) {
+            for (MethodModel method : each.methods()) {
+                boolean isOfClient = method.isStatic()
+                        ? HTTP_CLIENTS.contains(firstParameter(call))
+                        : HTTP_CLIENTS.contains(each.name());
+                if (isOfClient && method.name().equals(call.name())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the internal name of the class of the first parameter; empty if there is none. */
+    private static String firstParameter(Use call) {
+        String descriptor = call.descriptor();
+        return descriptor.startsWith("(L") ? descriptor.substring(2, descriptor.indexOf(';')) : "";
     }
 
     /**
@@ -87,30 +150,35 @@ final class ReachedCalls {
     @Nullable
     String findEffectOnOtherThread(Use start, boolean isLazy) {
         Set<Use> reached = reachedFrom(List.of(start), /* entersHttpCalls= */ true);
-        if (!isLazy) {
-            List<Use> tasks = new ArrayList<>();
-            boolean leavesThread = false;
-            for (Use each : reached) {
-                if (handsOverTask(each)) {
-                    leavesThread = true;
-                    tasks.addAll(tasksOf(each));
-                }
-            }
-            if (!leavesThread) {
-                return null;
-            }
-            // The method's own tasks always count, since they may reach the executor as the arguments of another
-            // method.
-            tasks.addAll(tasksOf(start));
-            reached = reachedFrom(tasks, /* entersHttpCalls= */ true);
-        }
+        List<Use> tasks = new ArrayList<>();
+        boolean leavesThread = false;
         for (Use each : reached) {
             Callee callee = resolve(each);
-            if (callee != null && qualifiers(callee).isDeclaredNotIdempotent() && isGuarded(callee)) {
+            // The work of a publisher starts on the thread of its subscription, even if the caller blocks.
+            if (callee != null && hasEffect(callee) && (isLazy || DeferredWork.startsLater(callee.method, index))) {
+                return name(each);
+            }
+            if (handsOverTask(each)) {
+                leavesThread = true;
+                tasks.addAll(tasksOf(each));
+            }
+        }
+        if (!leavesThread) {
+            return null;
+        }
+        // The method's own tasks always count, since they may reach the executor as the arguments of another method.
+        tasks.addAll(tasksOf(start));
+        for (Use each : reachedFrom(tasks, /* entersHttpCalls= */ true)) {
+            Callee callee = resolve(each);
+            if (callee != null && hasEffect(callee)) {
                 return name(each);
             }
         }
         return null;
+    }
+
+    private boolean hasEffect(Callee callee) {
+        return qualifiers(callee).isDeclaredNotIdempotent() && isGuarded(callee);
     }
 
     /**
@@ -205,9 +273,7 @@ final class ReachedCalls {
 
     /** Finds the declaration of a called method; null for a method of the platform, or one that cannot be read. */
     private @Nullable Callee resolve(Use call) {
-        ClassModel owner = call.owner().startsWith("[") || RawClassFile.isPlatform(call.owner())
-                ? null
-                : index.find(call.owner()).orElse(null);
+        ClassModel owner = find(call.owner());
         for (ClassModel each : owner == null ? List.<ClassModel>of() : lookup.withSupertypes(owner)) {
             MethodModel method = each.method(call.name(), call.descriptor()).orElse(null);
             if (method != null) {
@@ -215,6 +281,12 @@ final class ReachedCalls {
             }
         }
         return null;
+    }
+
+    private @Nullable ClassModel find(String type) {
+        return type.startsWith("[") || RawClassFile.isPlatform(type)
+                ? null
+                : index.find(type).orElse(null);
     }
 
     private static String name(Use call) {

@@ -134,7 +134,7 @@ final class UnappliedAnnotations {
                 problems.add(each.withRule(problem));
             }
         }
-        return problems;
+        return problems.stream().distinct().toList(); // The parts of @Resilient have the same problem.
     }
 
     /**

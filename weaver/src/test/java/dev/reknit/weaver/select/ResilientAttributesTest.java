@@ -54,6 +54,21 @@ class ResilientAttributesTest {
                 .containsExactlyInAnyOrder("endless()", "replaced()", "replacesThatOfTheClass()");
     }
 
+    static class Misused {
+        @Resilient(timeout = -1)
+        void negative() {}
+
+        @Resilient
+        native void bodiless();
+    }
+
+    @Test
+    void error_namesTheAnnotationAsItIsWritten() {
+        assertThat(problems(Misused.class))
+                .map(each -> each.member() + " " + each.attribute())
+                .containsExactlyInAnyOrder("negative() Resilient.timeout", "bodiless() Resilient");
+    }
+
     private static List<Problem> problems(Class<?> type) {
         ClassIndex index = ClassIndex.of(type.getClassLoader());
         byte[] classFile = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));

@@ -96,6 +96,10 @@ public final class HttpFailures implements Classifier, ReadsHttp {
             return ofStatusAlone(status);
         }
         Verdict verdict = ofStatusAndHeaders(status, header(response, "Retry-After"), header(response, "Date"));
+        // The next body would be written over the error page, or after it, and the file would be a mixture of both.
+        if (HttpMessages.isInFile(response)) {
+            return verdict.with(Repeat.NEVER);
+        }
         // ALWAYS claims that the call was not executed, which the status cannot prove for an earlier request.
         if (verdict.repeat() == Repeat.ALWAYS && followsOtherRequest(response)) {
             verdict = verdict.with(Repeat.IF_IDEMPOTENT);

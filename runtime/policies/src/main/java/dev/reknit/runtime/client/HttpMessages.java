@@ -1,6 +1,7 @@
 package dev.reknit.runtime.client;
 
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -316,6 +317,11 @@ public final class HttpMessages {
                 ? message.startsWith("Error while extracting response")
                         || message.startsWith("Could not extract response")
                 : failure.getClass().getName().equals("org.springframework.core.codec.DecodingException");
+    }
+
+    /** Returns whether the body of a response has been written to a file. */
+    public static boolean isInFile(Object response) {
+        return BODY.read(response) instanceof Path;
     }
 
     /** Returns the object that frees the connection of a response; null if it holds none, or is no response. */

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.input;
 
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * be observed, and every attempt that has begun counts as having used it. Used by one thread at a time.
  */
 public final class Inputs {
+    private final Method method;
     private final Parameter[] parameters;
     private final @Nullable Object[] arguments;
     private final @Nullable Position[] positions;
@@ -23,6 +26,7 @@ public final class Inputs {
 
     /** Creates the inputs of a call. None can be rewound until its position is recorded or adopted. */
     public Inputs(Method method, @Nullable Object[] arguments) {
+        this.method = method;
         this.parameters = method.getParameters();
         this.arguments = arguments;
         this.positions = new Position[parameters.length];
@@ -91,7 +95,18 @@ public final class Inputs {
 
     private boolean isConsumed(int index) {
         Object argument = arguments[index];
-        return argument != null && (ReadOnce.isReadOnce(argument) || ReadOnce.isConsumed(parameters[index]));
+        return argument != null
+                && (ReadOnce.isConsumed(parameters[index])
+                        || (ReadOnce.isAppendedTo(parameters[index]) && !isRolledBack(argument))
+                        || ReadOnce.isOrContainsReadOnce(argument));
+    }
+
+    /** Returns whether the rollback of a failed attempt restores the text of an argument. */
+    private boolean isRolledBack(Object text) {
+        Checkpointed checkpointed = method.getAnnotation(Checkpointed.class);
+        Atomic atomic = method.getAnnotation(Atomic.class);
+        return (text instanceof StringBuilder || text instanceof StringBuffer)
+                && ((checkpointed != null && checkpointed.arguments()) || (atomic != null && atomic.arguments()));
     }
 
     private boolean rewind(int index) {

@@ -1,12 +1,10 @@
 package dev.reknit.runtime.input;
 
-import java.io.DataInput;
-import java.io.DataOutput;
+import dev.reknit.runtime.client.HttpTypes;
+import dev.reknit.runtime.client.RequestBodies;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.Reader;
-import java.io.Writer;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -15,15 +13,14 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.nio.Buffer;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
-import java.util.Enumeration;
-import java.util.Iterator;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.stream.BaseStream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +34,38 @@ public final class ReadOnce {
 
     private ReadOnce() {}
 
-    /** Holds the full list, so that a call that succeeds does not load its classes. */
-    private static final class All {
-        static final List<Class<?>> TYPES = new ArrayList<>(REWINDABLE);
+    /** Determines whether a class is consumed. The types are given by name, since some are of optional modules. */
+    private static final class All extends ClassValue<Boolean> {
+        static final All TYPES = new All();
 
-        static {
-            TYPES.addAll(List.of(Iterator.class, Enumeration.class, Spliterator.class, BaseStream.class));
-            TYPES.addAll(List.of(OutputStream.class, Writer.class, WritableByteChannel.class));
-            TYPES.addAll(List.of(DataInput.class, DataOutput.class));
+        static final List<String> NAMES = List.of(
+                "java.io.InputStream",
+                "java.io.Reader",
+                "java.nio.channels.ReadableByteChannel",
+                "java.nio.Buffer",
+                "java.io.RandomAccessFile",
+                "java.util.Iterator",
+                "java.util.Enumeration",
+                "java.util.Spliterator",
+                "java.util.stream.BaseStream",
+                "java.io.OutputStream",
+                "java.io.Writer",
+                "java.nio.channels.WritableByteChannel",
+                "java.io.DataInput",
+                "java.io.DataOutput",
+                "java.sql.ResultSet",
+                "javax.xml.stream.XMLStreamReader",
+                "javax.xml.stream.XMLStreamWriter",
+                "javax.xml.stream.XMLEventWriter");
+
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            boolean found =
+                    NAMES.contains(type.getName()) || (type.getSuperclass() != null && get(type.getSuperclass()));
+            for (Class<?> each : type.getInterfaces()) {
+                found |= get(each);
+            }
+            return found;
         }
     }
 
@@ -65,17 +86,62 @@ public final class ReadOnce {
 
     /** Returns whether an attempt consumes an object; false for null. */
     public static boolean isReadOnce(@Nullable Object value) {
-        return value != null && isAny(value.getClass(), All.TYPES);
+        return value != null && All.TYPES.get(value.getClass());
+    }
+
+    /**
+     * Returns whether an attempt consumes an argument, the body of a request, or an element at any depth. Takes time
+     * in proportion to the number of elements, so it is only for calls that need another attempt.
+     */
+    static boolean isOrContainsReadOnce(Object argument) {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<Object> pending = new ArrayList<>(List.of(argument));
+        for (int i = 0; i < pending.size(); i++) {
+            Object next = pending.get(i);
+            boolean isHttp = HttpTypes.INSTANCE.get(next.getClass());
+            try {
+                if (isReadOnce(next) || (isHttp && RequestBodies.isOneShot(next))) {
+                    return true;
+                }
+                for (Object each : isHttp ? new Object[] {RequestBodies.content(next)} : elements(next)) {
+                    if (each != null && !(each instanceof String || each instanceof Number) && seen.add(each)) {
+                        pending.add(each);
+                    }
+                }
+            } catch (RuntimeException unreadable) {
+                // A view of a detached collection, for example. The attempt cannot have read its elements either.
+            }
+        }
+        return false;
+    }
+
+    /** Opens only the JDK's containers, since another collection may load its elements from a database. */
+    private static @Nullable Object[] elements(Object value) {
+        if (value instanceof Object[] array) {
+            return array;
+        }
+        if (value instanceof Optional<?> optional) {
+            return new Object[] {optional.orElse(null)};
+        }
+        Object elements = value.getClass().getClassLoader() != null
+                ? null
+                : value instanceof Map<?, ?> map ? map.values() : value;
+        return elements instanceof Collection<?> collection ? collection.toArray() : new Object[0];
     }
 
     /** Returns whether a method declares a parameter that an attempt consumes. */
     public static boolean isAmongParameters(Method method) {
         for (Parameter each : method.getParameters()) {
-            if (isConsumed(each)) {
+            if (isConsumed(each) || isAppendedTo(each)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns whether a parameter is declared as text that can be appended to, unlike a {@code CharSequence}. */
+    static boolean isAppendedTo(Parameter parameter) {
+        return Appendable.class.isAssignableFrom(parameter.getType());
     }
 
     /**
@@ -92,7 +158,7 @@ public final class ReadOnce {
 
     private static boolean isOrHolds(Type type) {
         if (type instanceof Class<?> plain) {
-            return plain.isArray() ? isOrHolds(plain.getComponentType()) : isAny(plain, All.TYPES);
+            return plain.isArray() ? isOrHolds(plain.getComponentType()) : All.TYPES.get(plain);
         }
         if (type instanceof GenericArrayType array) {
             return isOrHolds(array.getGenericComponentType());
@@ -110,7 +176,7 @@ public final class ReadOnce {
                 }
             }
         }
-        return isAny(raw, All.TYPES);
+        return All.TYPES.get(raw);
     }
 
     private static boolean isAny(Class<?> type, List<Class<?>> supertypes) {
@@ -124,7 +190,7 @@ public final class ReadOnce {
 
     /** Returns the names of the types that an attempt consumes, for callers that do not load classes. */
     public static List<String> names() {
-        return All.TYPES.stream().map(Class::getName).toList();
+        return All.NAMES;
     }
 
     /** Returns the names of the types whose position is recorded before the first attempt. */

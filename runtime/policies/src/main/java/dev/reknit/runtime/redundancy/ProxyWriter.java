@@ -252,7 +252,7 @@ final class ProxyWriter {
 
         private boolean allowsDirectCall() {
             return !PooledMethod.isAsynchronous(method)
-                    && !ReadOnce.isAmongParameters(method)
+                    && !ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsBuffers= */ true)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
         }
 

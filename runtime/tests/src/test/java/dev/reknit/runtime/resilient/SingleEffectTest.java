@@ -279,6 +279,46 @@ class SingleEffectTest {
     }
 
     @Test
+    void lambdaOfADeclaredInterface_takesEffectOnce() {
+        assertThatThrownBy(() -> checkOut(() -> charges.add("paid"))).hasMessage("receipt not sent");
+        assertThat(charges).containsExactly("paid");
+    }
+
+    @Test
+    void poolOfLambdas_failsOverAfterARefusedConnection() throws IOException {
+        Gateway refusing = () -> {
+            throw new ConnectException();
+        };
+        new Banks(refusing, () -> charges.add("paid")).pool.pay();
+        assertThat(charges).containsExactly("paid");
+    }
+
+    @Idempotent(false)
+    record Till(List<String> charges) {
+        void pay() {
+            charges.add("paid");
+        }
+
+        static void refund(List<String> charges) {
+            charges.add("refunded");
+        }
+    }
+
+    @Test
+    void onlyTheClassIsDeclared_itsMethodsTakeEffectOnce() {
+        Till till = new Till(charges);
+        for (Runnable each : List.<Runnable>of(till::pay, () -> Till.refund(charges), () -> charges.add("" + till))) {
+            assertThatThrownBy(() -> undeclared(() -> {
+                        each.run();
+                        throw new IllegalStateException("receipt not sent");
+                    }))
+                    .hasMessage("receipt not sent");
+        }
+        // The method toString is exempt.
+        assertThat(charges).hasSize(6).startsWith("paid", "refunded");
+    }
+
+    @Test
     void poolDeclaresTheSingleRequestOfItsMembers_failsOverOnlyAfterARefusedConnection() throws IOException {
         Bank healthy = new Bank(charges, null);
         new Banks(new Bank(charges, new ConnectException()), healthy).pool.pay();

@@ -61,8 +61,8 @@ public class Kinds {
     }
 
     @Retry(jitter = 0)
-    public void nothing(StringBuilder into) {
-        into.append(script.attempt());
+    public void nothing(int[] into) {
+        into[0] = script.attempt();
     }
 
     @Retry(jitter = 0)

@@ -53,9 +53,9 @@ class KindsTest {
 
     @Test
     void voidMethod_isRetried() {
-        StringBuilder into = new StringBuilder();
+        int[] into = new int[1];
         new Kinds(Script.failing(2)).nothing(into);
-        assertThat(into).hasToString("3");
+        assertThat(into).containsExactly(3);
     }
 
     @Test

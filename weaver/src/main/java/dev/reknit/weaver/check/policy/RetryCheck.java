@@ -65,7 +65,11 @@ public final class RetryCheck implements Check {
         if (retry.number("maxRetries") == 0
                 && ResilientParts.OF_WHOLE_CALL.stream().noneMatch(retry::isWritten)) {
             PolicyValues.warnOfUnused(
-                    subject.declaration(), problems, "maxRetries", "no retry is made", "raise it, or remove @Retry");
+                    subject.declaration(),
+                    problems,
+                    "maxRetries",
+                    "no retry is made",
+                    "raise it, or remove @" + retry.writtenName());
         } else {
             warnOfNoEffect(subject.declaration(), problems);
             warnOfWrites(subject, problems);

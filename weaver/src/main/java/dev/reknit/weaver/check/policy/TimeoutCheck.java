@@ -35,7 +35,11 @@ public final class TimeoutCheck implements Check {
         }
         if (timeout.number("value") == 0) {
             PolicyValues.warnOfUnused(
-                    subject.declaration(), problems, "value", "there is no limit", "set a limit, or remove @Timeout");
+                    subject.declaration(),
+                    problems,
+                    "value",
+                    "there is no limit",
+                    "set a limit, or remove @" + timeout.writtenName());
         } else if (!timeout.constant("mode").equals("INTERRUPT")) {
             checkOtherThread(subject, problems);
         } else if (blocking) {
