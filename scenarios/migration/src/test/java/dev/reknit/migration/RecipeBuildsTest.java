@@ -80,7 +80,7 @@ class RecipeBuildsTest {
         assertThat(changed.get("app/" + SETTINGS)).endsWith("\nreknit/compatibility = resilience4j\n\nRetry/delay = 5");
         assertThat(changed.get("client/pom.xml"))
                 .isEqualTo(pom(
-                        dependencies("dev.reknit:reknit-reactor:V", "dev.reknit:reknit-spring-boot-starter:V") + """
+                        dependencies("dev.reknit:reknit-spring-boot-starter:V") + """
                         <build>
                           <plugins>
                             <plugin>
@@ -170,7 +170,6 @@ class RecipeBuildsTest {
         assertThat(changed.get("build.gradle")).isEqualTo("""
                 dependencies {
                   implementation("dev.reknit:reknit-spring-boot-starter:V")
-                  implementation("dev.reknit:reknit-reactor:V")
                   implementation("org.springframework.cloud:spring-cloud-starter")
                 }
                 """);
@@ -232,7 +231,6 @@ class RecipeBuildsTest {
                     // implementation 'io.github.resilience4j:resilience4j-cache:2'
                     implementation 'a:b:1'
                     implementation("dev.reknit:reknit-spring-boot-starter:V")
-                    implementation("dev.reknit:reknit-reactor:V")
                 }
                 """);
     }

@@ -102,10 +102,7 @@ public final class BuildSurvey {
                     needs.marks.add(ReviewMark.CLOUD_THREAD_POOL);
                 }
                 needs.withoutCloudBulkheads = classPath.cloudFactory() && !classPath.bulkhead();
-                if (classPath.reactor()) {
-                    needs.hadReactorOperators = true;
-                    needs.mainArtifacts.add(ModuleNeeds.REACTOR);
-                }
+                needs.hadReactorOperators |= classPath.reactor();
             }
         }
     }

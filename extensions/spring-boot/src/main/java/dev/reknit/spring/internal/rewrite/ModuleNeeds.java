@@ -14,7 +14,6 @@ import java.util.TreeSet;
 /** What the sources of one module need from its build file. Artifacts are written as {@code group:artifact}. */
 final class ModuleNeeds {
     static final String STARTER = "dev.reknit:reknit-spring-boot-starter";
-    static final String REACTOR = "dev.reknit:reknit-reactor";
     static final String KOTLIN = "dev.reknit:reknit-kotlin";
 
     /** Has the interfaces of Spring Cloud's factory, which its starter for Resilience4j used to bring. */
@@ -41,9 +40,6 @@ final class ModuleNeeds {
     /** Returns the artifacts that take the place of one of the old library. */
     static List<String> replacements(String artifact) {
         List<String> found = new ArrayList<>(List.of(STARTER));
-        if (artifact.endsWith(":resilience4j-reactor") || artifact.endsWith("-reactor-resilience4j")) {
-            found.add(REACTOR);
-        }
         if (artifact.endsWith(":resilience4j-kotlin")) {
             found.add(KOTLIN);
         }

@@ -7,11 +7,9 @@ import org.openrewrite.SourceFile;
 import org.openrewrite.java.marker.JavaSourceSet;
 import org.openrewrite.java.tree.J;
 import org.openrewrite.java.tree.JavaType;
-import org.openrewrite.java.tree.TypeUtils;
 
 /** Finds what one source file will need after the migration. */
 final class SourceNeeds {
-    private static final Pattern PUBLISHER = Pattern.compile("reactor\\.core\\.publisher\\.(Mono|Flux)");
     private static final Pattern SUSPEND = Pattern.compile("\\bsuspend\\s+fun\\b");
 
     private final OldLibrary library;
@@ -54,17 +52,11 @@ final class SourceNeeds {
                     addMarks(name);
                 }
             }
-            if (name.startsWith("io.github.resilience4j.reactor.") && library == OldLibrary.RESILIENCE4J) {
-                artifacts.add(ModuleNeeds.REACTOR);
-            }
         }
         for (JavaType.Method each : unit.getTypesInUse().getDeclaredMethods()) {
             if (!library.policies(each).isEmpty()
                     || !library.inheritedPolicies(each).isEmpty()) {
                 weave();
-                if (TypeUtils.isAssignableTo(PUBLISHER, each.getReturnType())) {
-                    artifacts.add(ModuleNeeds.REACTOR);
-                }
             }
             if (main && library.isRetried(each)) {
                 addMarks(each);
@@ -101,9 +93,6 @@ final class SourceNeeds {
             weave();
             if (main) {
                 addMarks(source);
-            }
-            if (PUBLISHER.matcher(source).find()) {
-                artifacts.add(ModuleNeeds.REACTOR);
             }
             if (SUSPEND.matcher(source).find()) {
                 artifacts.add(ModuleNeeds.KOTLIN);
