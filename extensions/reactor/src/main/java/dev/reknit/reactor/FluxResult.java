@@ -4,7 +4,6 @@ import dev.reknit.runtime.GuardedStream;
 import dev.reknit.runtime.ReactiveResult;
 import org.reactivestreams.FlowAdapters;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /** Guards each subscription to a {@link Flux}. The subscriber's context reaches each attempt. */
 final class FluxResult implements ReactiveResult<Flux<Object>> {
@@ -18,11 +17,6 @@ final class FluxResult implements ReactiveResult<Flux<Object>> {
     @Override
     public boolean givesOneValue() {
         return false;
-    }
-
-    @Override
-    public boolean isOnEventLoop() {
-        return Schedulers.isInNonBlockingThread();
     }
 
     @Override

@@ -10,7 +10,6 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Operators;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /** Guards each subscription to a {@link Mono}. The subscriber's context reaches each attempt. */
@@ -20,11 +19,6 @@ final class MonoResult implements ReactiveResult<Mono<Object>> {
     @Override
     public Class<?> type() {
         return Mono.class;
-    }
-
-    @Override
-    public boolean isOnEventLoop() {
-        return Schedulers.isInNonBlockingThread();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package dev.reknit.reactor;
 
 import dev.reknit.runtime.DeferredResult;
+import dev.reknit.runtime.ReactiveResult;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * The only provider of this artifact. Reactor is optional, so an adapter is loaded only when a method declares its
@@ -9,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal; not part of the API.
  */
-public final class ReactorResults implements DeferredResult<Void> {
+public final class ReactorResults implements ReactiveResult<Void> {
+    private volatile boolean lacksReactor;
+
     /** Lets this module use Reactor if that is on the class path. */
     static void readReactor() {
         ClassLoader loader = ReactorResults.class.getClassLoader();
@@ -26,6 +30,20 @@ public final class ReactorResults implements DeferredResult<Void> {
             case "reactor.core.publisher.Flux" -> FluxResult.INSTANCE;
             default -> null;
         };
+    }
+
+    @Override
+    public boolean isOnEventLoop() {
+        if (lacksReactor) {
+            return false;
+        }
+        try {
+            readReactor();
+            return Schedulers.isInNonBlockingThread();
+        } catch (LinkageError notADependency) {
+            lacksReactor = true;
+            return false;
+        }
     }
 
     /** Returns a type that is never looked up, since this provider adapts none itself. */

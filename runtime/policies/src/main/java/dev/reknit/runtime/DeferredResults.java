@@ -88,7 +88,7 @@ final class DeferredResults {
         return name.startsWith("java.") && name.indexOf('.', "java.util.".length()) < 0;
     }
 
-    private static List<DeferredResult<?>> known(@Nullable ClassLoader loader) {
+    static List<DeferredResult<?>> known(@Nullable ClassLoader loader) {
         if (loader == null) {
             return List.of();
         }

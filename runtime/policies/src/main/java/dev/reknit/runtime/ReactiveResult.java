@@ -1,24 +1,35 @@
 package dev.reknit.runtime;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adapter of Reknit's own, which knows the threads and the failures of its library.
+ * An adapter or provider of Reknit's own, which knows the threads and the failures of its library.
  *
  * @hidden Internal; not part of the API.
  */
 public interface ReactiveResult<T> extends DeferredResult<T> {
-    /** Returns the adapter of a call; null if it has none of this kind. */
-    static @Nullable ReactiveResult<?> of(Run run) {
-        return run.method().asynchronous() ? run.stages().adapter() : null;
+    /** Returns the providers of this kind that a class loader sees. They answer for calls with any result type. */
+    static List<ReactiveResult<?>> providers(@Nullable ClassLoader loader) {
+        return DeferredResults.known(loader).stream()
+                .filter(ReactiveResult.class::isInstance)
+                .<ReactiveResult<?>>map(each -> (ReactiveResult<?>) each)
+                .toList();
     }
 
-    /** Returns whether the library forbids the current thread to block. */
-    boolean isOnEventLoop();
+    /** Returns whether a library of this provider forbids the current thread to block. */
+    default boolean isOnEventLoop() {
+        return false;
+    }
 
     /** Returns whether a value loses data unless the caller receives it in the turn of the event loop that made it. */
     default boolean isPerishable(@Nullable Object value) {
+        return false;
+    }
+
+    /** Returns whether the declaration of a type shows that its values are {@linkplain #isPerishable perishable}. */
+    default boolean isPerishableType(Class<?> type) {
         return false;
     }
 

@@ -4,10 +4,14 @@ import dev.reknit.Classify;
 import dev.reknit.Fallback;
 import dev.reknit.Idempotent;
 import dev.reknit.Locked;
+import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import io.smallrye.mutiny.Uni;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Returns responses whose body has not been read. */
@@ -23,6 +27,33 @@ final class Downloads {
     @Locked("download")
     Future<HttpClientResponse> fetchAlone(Supplier<Future<HttpClientResponse>> request) {
         return request.get();
+    }
+
+    record Download(String name, HttpClientResponse response) {}
+
+    @Locked("download")
+    Future<Download> fetchNamed(Supplier<Future<HttpClientResponse>> request) {
+        return request.get().map(response -> new Download("prices", response));
+    }
+
+    @Locked("download")
+    Future<Object> fetchAny(Supplier<Future<?>> request) {
+        return request.get().map(value -> value);
+    }
+
+    @Locked("report")
+    CompletionStage<String> stage(Supplier<CompletionStage<String>> work) {
+        return work.get();
+    }
+
+    @Locked(value = "report", minHold = 1_000)
+    CompletionStage<String> stageOnce() {
+        return CompletableFuture.completedFuture("report");
+    }
+
+    @RateLimit(value = 5, shared = true, name = "reports")
+    Future<Boolean> limited() {
+        return Future.succeededFuture(Context.isOnEventLoopThread());
     }
 
     @Locked(value = "report", maxWait = 0)

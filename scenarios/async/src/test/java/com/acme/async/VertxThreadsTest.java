@@ -3,14 +3,18 @@ package com.acme.async;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.LockedException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.RateLimitStore.Reservation;
+import dev.reknit.runtime.RateLimitStores;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.tuples.Tuple2;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -23,21 +27,27 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.impl.VertxInternal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -130,21 +140,56 @@ class VertxThreadsTest {
     }
 
     @Test
-    void lockedResponse_keepsItsBody() throws Exception {
+    void lockedResponse_bareOrWrapped_isRefusedBeforeTheRequest() {
         Supplier<Future<HttpClientResponse>> request = download();
-        Future<String> body = on(
-                        loop,
-                        () -> downloads
-                                .fetchAlone(request)
-                                .compose(HttpClientResponse::body)
-                                .map(Object::toString))
-                .get();
 
+        assertThatThrownBy(() -> downloads.fetchAlone(request)).hasMessageContaining("Read the stream in the method");
+        assertThatThrownBy(() -> downloads.fetchNamed(request)).hasMessageContaining("Downloads$Download");
+
+        assertThat(sentOnLoop).isEmpty();
+        assertThat(store.calls).isEmpty();
+    }
+
+    static Stream<Function<HttpClientResponse, Future<?>>> wrappers() {
+        return Stream.of(
+                Future::succeededFuture,
+                response -> Future.succeededFuture(Map.of("a", List.of(Optional.of(response)))),
+                response -> Future.succeededFuture(Tuple2.of("a", new Downloads.Download("b", response))),
+                response -> Future.succeededFuture(io.vertx.mutiny.core.http.HttpClientResponse.newInstance(response)),
+                response -> Future.all(Future.succeededFuture("a"), Future.succeededFuture(response)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("wrappers")
+    void lockedResponse_thatNoDeclarationShows_failsTheCall(Function<HttpClientResponse, Future<?>> wrap)
+            throws Exception {
+        Future<Object> result = fetchLocked(wrap);
+
+        assertThat(result.cause()).hasMessageContaining("Read the stream in the method");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bodyThatIsReadUnderTheLock_arrives_unlessTheLeaseWasLost(boolean isLost) throws Exception {
+        store.isLost = isLost;
+
+        Future<Object> result = fetchLocked(response -> response.body().map(body -> List.of(body, vertx)));
+
+        if (isLost) {
+            assertThat(result.cause()).isInstanceOf(LockedException.class);
+        } else {
+            assertThat(((List<?>) result.result()).get(0)).hasToString("995");
+        }
+    }
+
+    private Future<Object> fetchLocked(Function<HttpClientResponse, Future<?>> then) throws Exception {
+        Supplier<Future<HttpClientResponse>> request = download();
+        Supplier<Future<?>> work = () -> request.get().compose(each -> then.apply(each).map(value -> (Object) value));
+        Future<Object> result = on(loop, () -> downloads.fetchAny(work)).get();
         respond(200);
-
-        assertThat(await(body)).isEqualTo("995");
-        runUntil(() -> store.calls.size() == 2);
+        runUntil(() -> result.isComplete() && store.calls.size() == 2);
         assertThat(store.calls).containsExactly("take", "release");
+        return result;
     }
 
     // ---- worker verticles
@@ -181,6 +226,62 @@ class VertxThreadsTest {
 
         caller.assertAnswered("tea");
         assertThat(store.calls).containsExactly("take", "release");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockOfAStage_isTakenOffTheLoop_andTheCallContinuesOnIt(boolean isLost) throws Exception {
+        store.isLost = isLost;
+        List<Boolean> onLoop = new CopyOnWriteArrayList<>();
+        Supplier<CompletionStage<String>> work = () -> {
+            onLoop.add(Context.isOnEventLoopThread());
+            return CompletableFuture.completedFuture("report");
+        };
+
+        CompletableFuture<Object> outcome = on(
+                        loop,
+                        () -> downloads.stage(work).<Object>handle((value, failure) -> {
+                            onLoop.add(Context.isOnEventLoopThread());
+                            return failure == null ? value : failure.getClass();
+                        }))
+                .get()
+                .toCompletableFuture();
+        runUntil(outcome::isDone);
+
+        assertThat(outcome).isCompletedWithValue(isLost ? LockedException.class : "report");
+        assertThat(onLoop).containsExactly(true, true);
+        assertThat(store.calls).containsExactly("take", "release");
+    }
+
+    @Test
+    void minimumHoldOfANestedCall_isRecordedOffTheLoop() throws Exception {
+        CompletableFuture<String> report =
+                on(loop, () -> downloads.stage(downloads::stageOnce)).get().toCompletableFuture();
+
+        runUntil(report::isDone);
+
+        assertThat(report).isCompletedWithValue("report");
+        assertThat(store.calls).containsExactly("take", "renew", "release");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockStore_isOpenedOffTheLoop(boolean cancels) throws Exception {
+        environment = new Environment(environment.clock(), environment.scheduler(), null);
+        Supplier<CompletionStage<String>> work = () -> CompletableFuture.completedFuture("report");
+
+        CompletableFuture<String> first = on(loop, () -> downloads.stage(work)).get().toCompletableFuture();
+        assertThat(first).isNotDone();
+        if (cancels) {
+            first.cancel(true);
+        }
+        time.advance(ZERO);
+        runUntil(first::isDone);
+        CompletableFuture<String> second = on(loop, () -> downloads.stage(work)).get().toCompletableFuture();
+        runUntil(second::isDone);
+
+        assertThat(first.isCompletedExceptionally()).isEqualTo(cancels);
+        assertThat(second).isCompletedWithValue("report");
     }
 
     @Test
@@ -249,6 +350,22 @@ class VertxThreadsTest {
         time.advance(ZERO);
 
         Caller.of(Kind.UNI, client).assertAnswered("tea");
+    }
+
+    // ---- shared rate limits
+
+    @Test
+    void sharedRateLimit_doesNotMakeTheLoopWaitForItsStore() throws Exception {
+        CompletableFuture<Reservation> answer = new CompletableFuture<>();
+        try (Environment.Binding ignored = RateLimitStores.of(environment).install(request -> answer)) {
+            Future<Boolean> ranOnLoop = on(loop, downloads::limited).get();
+            assertThat(ranOnLoop.isComplete()).isFalse();
+
+            answer.complete(new Reservation(true, ZERO));
+            runUntil(ranOnLoop::isComplete);
+
+            assertThat(ranOnLoop.result()).isTrue();
+        }
     }
 
     /** A store for one lock, which records its calls and whether they block an event loop. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An adapter whose calls stay on the Vert.x context of their caller, if it has one. Immutable. */
 abstract class Adapter<T> implements ReactiveResult<T> {
-    private static final boolean HAS_VERTX = AsyncResults.isPresent("io.vertx.core.Vertx");
+    static final boolean HAS_VERTX = AsyncResults.isPresent("io.vertx.core.Vertx");
 
     private final Class<?> type;
 
@@ -22,17 +22,6 @@ abstract class Adapter<T> implements ReactiveResult<T> {
     @Override
     public final @Nullable Executor callersExecutor() {
         return HAS_VERTX ? VertxExecutors.current() : null;
-    }
-
-    @Override
-    public final boolean isOnEventLoop() {
-        return HAS_VERTX && VertxExecutors.isOnEventLoop();
-    }
-
-    /** Vert.x drops the data of a stream, such as a response, that has no handler by the end of the turn. */
-    @Override
-    public final boolean isPerishable(@Nullable Object value) {
-        return value != null && VertxExecutors.isReadStream(value.getClass());
     }
 
     /** The first element of a stream stays on the thread that emits it, like the others. */

@@ -1,13 +1,15 @@
 package dev.reknit.async.internal;
 
 import dev.reknit.runtime.DeferredResult;
+import dev.reknit.runtime.ReactiveResult;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The only provider of this artifact. Every library is optional, so an adapter is loaded only when a method declares
  * its type. The weaver knows the same types from {@code Parts.adapterArtifact}.
  */
-public final class AsyncResults implements DeferredResult<Void> {
+public final class AsyncResults implements ReactiveResult<Void> {
     @Override
     public @Nullable DeferredResult<?> adapterFor(Class<?> declared) {
         // The library may be on the class path, or in a module of another name, while this artifact is a module.
@@ -26,6 +28,26 @@ public final class AsyncResults implements DeferredResult<Void> {
             case "kotlinx.coroutines.flow.Flow" -> new KotlinFlowResult();
             default -> null;
         };
+    }
+
+    @Override
+    public boolean isOnEventLoop() {
+        return Adapter.HAS_VERTX && VertxExecutors.isOnEventLoop();
+    }
+
+    @Override
+    public @Nullable Executor callersExecutor() {
+        return Adapter.HAS_VERTX ? VertxExecutors.current() : null;
+    }
+
+    @Override
+    public boolean isPerishable(@Nullable Object value) {
+        return value != null && ReadStreams.isInValue(value);
+    }
+
+    @Override
+    public boolean isPerishableType(Class<?> type) {
+        return Adapter.HAS_VERTX && ReadStreams.isInType(type);
     }
 
     static boolean isPresent(String className) {

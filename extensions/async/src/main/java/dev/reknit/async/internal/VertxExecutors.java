@@ -8,7 +8,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executors that continue a call on the Vert.x context of its caller. Quarkus keeps the request scope there. */
@@ -44,14 +43,6 @@ final class VertxExecutors {
         } else {
             callers.execute(task);
         }
-    }
-
-    /** Recognizes {@code ReadStream}, and its counterparts in the bindings for Mutiny and RxJava. */
-    static boolean isReadStream(@Nullable Class<?> type) {
-        return type != null
-                && (type.getName().matches("io\\.vertx\\.(\\w+\\.)?core\\.streams\\.ReadStream")
-                        || isReadStream(type.getSuperclass())
-                        || Stream.of(type.getInterfaces()).anyMatch(VertxExecutors::isReadStream));
     }
 
     /** Blocking code has the context of an event loop too, but runs on another thread. */

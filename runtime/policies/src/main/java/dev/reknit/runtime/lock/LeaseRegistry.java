@@ -53,7 +53,7 @@ public final class LeaseRegistry implements AutoCloseable {
 
     private final Set<TransactionWatch> watches = new CopyOnWriteArraySet<>();
     private final StoresInUse inUse = new StoresInUse();
-    private @Nullable LeaseStore store;
+    private volatile @Nullable LeaseStore store;
 
     /**
      * Whether the lock store was supplied through {@link #use}. If so, the configured store must not replace it after
@@ -133,6 +133,16 @@ public final class LeaseRegistry implements AutoCloseable {
     /** Returns the highest token that was passed to {@link #goOnAbove}; 0 if there is none. */
     long highestSeenToken(String lease) {
         return highestSeenTokens.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
+    }
+
+    /** Returns whether {@link #lock} needs neither to open nor to close a store. Never blocks. */
+    boolean isOpen() {
+        return store != null && !defaultLocation.isOutdated();
+    }
+
+    /** Returns whether the store is open, and answers without I/O. Never blocks. */
+    boolean isInMemory() {
+        return store instanceof MemoryLeaseStore;
     }
 
     synchronized NamedLock lock(String name, @Nullable ClassLoader loader) {

@@ -4,10 +4,10 @@ import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.ReactiveResult;
 import dev.reknit.runtime.Run;
-import dev.reknit.runtime.time.Scheduler;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Acquires the lock for each attempt of one call. */
@@ -16,8 +16,8 @@ final class LockedLayer implements Layer {
     private final Run run;
     private String name = "";
 
-    /** The attempt's request for the lock; null if an enclosing call holds it. */
-    private NamedLock.@Nullable Request request;
+    /** The attempt's request for the lock, once the store is open; null if an enclosing call holds the lock. */
+    private @Nullable CompletableFuture<NamedLock.Request> request;
 
     /**
      * The lease of an enclosing call. This layer holds a reference to the lease, because the enclosing call may end
@@ -39,43 +39,67 @@ final class LockedLayer implements Layer {
         isHoldRecorded = false;
         Lease around = policy.held(run, name);
         outer = around != null && around.retain() ? around : null;
+        ReactiveResult<?> loop = policy.eventLoop();
+        if (loop != null && !LeaseRegistry.of(run.environment()).isInMemory()) {
+            return admitOffLoop(loop);
+        }
         if (outer != null) {
             return null;
         }
         NamedLock lock = policy.lock(name);
-        NamedLock.Request newRequest = policy.request(lock, ReactiveResult.of(run));
-        boolean mustServe = lock.enqueue(newRequest);
-        if (newRequest.mustNotBlock()) {
-            request = newRequest;
-            return acquireOnScheduler(lock, newRequest, mustServe);
-        }
-        if (mustServe) {
+        NamedLock.Request newRequest = policy.request(lock);
+        if (lock.enqueue(newRequest)) {
             lock.serveNext();
         }
         if (run.method().asynchronous() && !newRequest.isDone()) {
-            request = newRequest;
+            request = CompletableFuture.completedFuture(newRequest);
             policy.expire(lock, newRequest);
             return newRequest;
         }
         policy.await(lock, newRequest);
-        request = newRequest;
+        request = CompletableFuture.completedFuture(newRequest);
         return null;
     }
 
+    /** Leaves all work of the store to the scheduler, and then continues on the event loop. */
+    private @Nullable CompletionStage<?> admitOffLoop(ReactiveResult<?> loop) {
+        String held = name;
+        CompletableFuture<?> admitted = CompletableFuture.completedFuture(null);
+        if (outer == null) {
+            // Requests keep their order unless they have to wait for the store to open.
+            boolean isOpen = LeaseRegistry.of(run.environment()).isOpen();
+            request = CompletableFuture.supplyAsync(() -> enqueue(held), isOpen ? Runnable::run : this::schedule);
+            admitted = request.thenCompose(pending -> pending);
+        } else if (!policy.hasMinHold()) {
+            return null;
+        }
+        isHoldRecorded = true;
+        return backOn(
+                loop, policy.hasMinHold() ? admitted.thenRunAsync(() -> policy.hold(held), this::schedule) : admitted);
+    }
+
     /** Makes the first poll on the scheduler. As on the caller's thread, {@code maxWait} does not cut it short. */
-    private CompletionStage<?> acquireOnScheduler(NamedLock lock, NamedLock.Request pending, boolean mustServe) {
-        Scheduler scheduler = run.environment().scheduler();
-        var unused = scheduler.schedule(0, () -> {
+    private NamedLock.Request enqueue(String lockName) {
+        NamedLock lock = policy.lock(lockName);
+        NamedLock.Request pending = policy.request(lock);
+        boolean mustServe = lock.enqueue(pending);
+        schedule(() -> {
             if (mustServe) {
                 lock.serveNext();
             }
             policy.expire(lock, pending);
         });
-        isHoldRecorded = true;
-        String held = name;
-        return policy.hasMinHold()
-                ? pending.thenRunAsync(() -> policy.hold(held), task -> scheduler.schedule(0, task))
-                : pending;
+        return pending;
+    }
+
+    private void schedule(Runnable task) {
+        var unused = run.environment().scheduler().schedule(0, task);
+    }
+
+    /** Returns a stage that completes on the current event loop, if its library accepts tasks. */
+    private static CompletableFuture<?> backOn(ReactiveResult<?> loop, CompletableFuture<?> stage) {
+        Executor executor = loop.callersExecutor();
+        return executor == null ? stage : stage.whenCompleteAsync((value, failure) -> {}, executor);
     }
 
     @Override
@@ -98,7 +122,7 @@ final class LockedLayer implements Layer {
     }
 
     private Lease lease() {
-        return Objects.requireNonNull(request == null ? outer : request.lease(), "an attempt without its lock");
+        return Objects.requireNonNull(request == null ? outer : request.join().lease(), "an attempt without its lock");
     }
 
     @Override
@@ -108,17 +132,15 @@ final class LockedLayer implements Layer {
         if (shared != null) {
             shared.release();
         }
-        NamedLock.Request held = request;
+        NamedLock.Request held = request == null ? null : request.join();
         request = null;
         Lease lease = held == null ? null : held.lease();
         if (held != null && lease != null) {
             String lost = lease.whyLost();
             held.end();
             CompletableFuture<?> release = held.scheduledRelease();
-            if (release != null && lost == null && awaitsRelease()) {
-                Object value = run.value();
-                run.succeed(release.thenApply(done -> unlessLost(held, value)));
-                return AWAIT;
+            if (release != null && lost == null && run.failure() == null) {
+                return awaitRelease(held, release);
             }
             lost = lost != null ? lost : held.lostBeforeRelease();
             if (lost != null) {
@@ -128,10 +150,16 @@ final class LockedLayer implements Layer {
         return PASS;
     }
 
-    /** Returns whether the outcome waits for the store, which may report that the lease was lost. */
-    private boolean awaitsRelease() {
-        return run.failure() == null
-                && !Objects.requireNonNull(ReactiveResult.of(run)).isPerishable(run.value());
+    /** Makes the value wait for the store, which may report that the lease was lost. */
+    private long awaitRelease(NamedLock.Request held, CompletableFuture<?> release) {
+        Object value = run.value();
+        ReactiveResult<?> loop = policy.eventLoop();
+        if (loop != null && value != null && loop.isPerishable(value)) {
+            throw policy.perishable(value.getClass());
+        }
+        CompletableFuture<?> checked = release.thenApply(done -> unlessLost(held, value));
+        run.succeed(loop == null ? checked : backOn(loop, checked));
+        return AWAIT;
     }
 
     private @Nullable Object unlessLost(NamedLock.Request held, @Nullable Object value) {
@@ -154,12 +182,16 @@ final class LockedLayer implements Layer {
         if (shared != null) {
             return shared::release;
         }
-        NamedLock.Request held = request;
+        CompletableFuture<NamedLock.Request> queued = request;
         request = null;
-        if (held != null && !held.isDone()) {
-            held.end();
+        if (queued == null) {
             return null;
         }
-        return held == null ? null : held::end;
+        NamedLock.Request held = queued.isDone() && !queued.isCompletedExceptionally() ? queued.join() : null;
+        if (held != null && held.isDone()) {
+            return held::end;
+        }
+        var unused = queued.thenAccept(NamedLock.Request::end);
+        return null;
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.BreakerScope;
 import dev.reknit.Locked;
 import dev.reknit.LockedException;
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.Layer;
@@ -18,6 +19,7 @@ import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.scope.Keys;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Nanos;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Makes attempts wait for a named lock. Each attempt needs a request to the lock store, so there is no fast path. */
@@ -31,6 +33,9 @@ final class LockedPolicy implements Policy {
     private final long minHoldNanos;
     private final LockMeters meters;
     private final TransactionWatch spring;
+
+    /** Recognize the event loops; empty for a method that blocks anyway. */
+    private final List<ReactiveResult<?>> libraries;
 
     LockedPolicy(Locked locked, PlanContext context) {
         Violation.refuseAny(
@@ -46,7 +51,15 @@ final class LockedPolicy implements Policy {
         this.maxWaitNanos = Nanos.of(locked.maxWait(), locked.maxWaitUnit());
         this.minHoldNanos = Nanos.of(locked.minHold(), locked.minHoldUnit());
         this.meters = new LockMeters(context.meters());
-        this.spring = SpringTransactions.of(method.site().owner().getClassLoader());
+        ClassLoader loader = method.site().owner().getClassLoader();
+        this.spring = SpringTransactions.of(loader);
+        this.libraries = method.asynchronous() ? ReactiveResult.providers(loader) : List.of();
+        DeferredResult<?> adapter = method.deferred();
+        for (ReactiveResult<?> each : libraries) {
+            if ((adapter == null || adapter.givesOneValue()) && each.isPerishableType(method.valueType())) {
+                throw perishable(method.valueType());
+            }
+        }
     }
 
     @Override
@@ -95,9 +108,28 @@ final class LockedPolicy implements Policy {
         return minHoldNanos > 0;
     }
 
+    /** Returns the library whose event loop is the current thread; null if the thread may block. */
+    @Nullable
+    ReactiveResult<?> eventLoop() {
+        for (ReactiveResult<?> each : libraries) {
+            if (each.isOnEventLoop()) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the exception for a result that cannot wait for the release of the lock. */
+    IllegalArgumentException perishable(Class<?> type) {
+        return new IllegalArgumentException("Locked(\"" + locked.value() + "\") on " + method.site() + ": the result, a "
+                + type.getName() + ", is or holds a ReadStream of Vert.x, which would lose its data while the lock is"
+                + " released. Read the stream in the method and return its content, as with"
+                + " compose(HttpClientResponse::body)");
+    }
+
     /** Creates a request for a lock, and counts its outcome. */
-    NamedLock.Request request(NamedLock lock, @Nullable ReactiveResult<?> adapter) {
-        NamedLock.Request request = lock.request(maxWaitNanos, this::unusable, adapter);
+    NamedLock.Request request(NamedLock lock) {
+        NamedLock.Request request = lock.request(maxWaitNanos, this::unusable, () -> eventLoop() != null);
         long began = environment.clock().nanoTime();
         var unused = request.whenComplete((done, failure) -> {
             if (failure == null) {

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.ReactiveResult;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ final class NamedLock {
         private final long beganNanos = environment.clock().nanoTime();
         private final long maxWaitNanos;
         private final UnaryOperator<RuntimeException> wrapMisconfiguration;
-        private final @Nullable ReactiveResult<?> adapter;
+        private final BooleanSupplier isOnEventLoop;
         private @Nullable Lease lease;
         private volatile @Nullable String lostBeforeRelease;
 
@@ -85,17 +85,10 @@ final class NamedLock {
         private volatile @Nullable CompletableFuture<@Nullable Void> released;
 
         private Request(
-                long maxWaitNanos,
-                UnaryOperator<RuntimeException> wrapMisconfiguration,
-                @Nullable ReactiveResult<?> adapter) {
+                long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration, BooleanSupplier isOnEventLoop) {
             this.maxWaitNanos = maxWaitNanos;
             this.wrapMisconfiguration = wrapMisconfiguration;
-            this.adapter = adapter;
-        }
-
-        /** Returns whether the current thread is an event loop that the store could block. */
-        boolean mustNotBlock() {
-            return adapter != null && !(store instanceof MemoryLeaseStore) && adapter.isOnEventLoop();
+            this.isOnEventLoop = isOnEventLoop;
         }
 
         /** Returns the release that was left to the scheduler; null if there is none. */
@@ -148,13 +141,11 @@ final class NamedLock {
      * Creates an attempt's request for the lock, for {@link #enqueue}.
      *
      * @param wrapMisconfiguration converts the exception of a misconfigured store into the failure of the request
-     * @param adapter recognizes the event loops of the call; null if it has none
+     * @param isOnEventLoop whether the current thread must leave the release to the scheduler
      */
     Request request(
-            long maxWaitNanos,
-            UnaryOperator<RuntimeException> wrapMisconfiguration,
-            @Nullable ReactiveResult<?> adapter) {
-        return new Request(maxWaitNanos, wrapMisconfiguration, adapter);
+            long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration, BooleanSupplier isOnEventLoop) {
+        return new Request(maxWaitNanos, wrapMisconfiguration, isOnEventLoop);
     }
 
     /** Queues a request. Returns true if the lock was idle; the caller must then have {@link #serveNext} called. */
@@ -346,7 +337,7 @@ final class NamedLock {
     }
 
     private void release(Request holder, Renewal renewal) {
-        if (holder.mustNotBlock()) {
+        if (!(store instanceof MemoryLeaseStore) && holder.isOnEventLoop.getAsBoolean()) {
             releaseLater(holder, renewal);
         } else {
             holder.lostBeforeRelease = renewal.release();
