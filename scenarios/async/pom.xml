@@ -27,6 +27,10 @@
             <artifactId>reknit-reactor</artifactId>
         </dependency>
         <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-kotlin</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.projectreactor</groupId>
             <artifactId>reactor-core</artifactId>
             <version>${reactor.version}</version>

@@ -3,10 +3,12 @@ package dev.reknit.reactor;
 import dev.reknit.runtime.LazyCall;
 import dev.reknit.runtime.LazyStage;
 import dev.reknit.runtime.ReactiveResult;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
+import reactor.core.Fuseable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Operators;
@@ -39,8 +41,20 @@ final class MonoResult implements ReactiveResult<Mono<Object>> {
         }
 
         @Override
-        public LazyStage apply(Mono<Object> result) {
-            return new MonoAttempt(result, Context.of(sink.contextView()));
+        public CompletableFuture<?> apply(Mono<Object> result) {
+            CompletableFuture<?> value = known(result);
+            return value != null ? value : new MonoAttempt(result, Context.of(sink.contextView()));
+        }
+
+        @Override
+        protected @Nullable CompletableFuture<?> known(Mono<Object> result) {
+            try {
+                return result instanceof Fuseable.ScalarCallable<?> constant
+                        ? CompletableFuture.completedFuture(constant.call())
+                        : null;
+            } catch (Throwable ofMonoError) {
+                return null; // A subscription delivers the failure unwrapped.
+            }
         }
 
         @Override

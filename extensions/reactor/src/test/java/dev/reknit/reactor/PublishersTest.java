@@ -81,6 +81,21 @@ class PublishersTest {
     }
 
     @Test
+    void constantMono_isJudgedLikeAnyOther() {
+        Guard picky = Guard.of("picky", policy(CircuitBreaker.class).with(CircuitBreaker::requestVolumeThreshold, 2));
+        Error broken = new AssertionError("broken");
+
+        assertThat(Publishers.guard(picky, Mono.empty()).blockOptional()).isEmpty();
+        Publishers.guard(retried, Mono.error(broken)).subscribe(signals::add, signals::add);
+        Publishers.guard(picky, Mono.error(new IllegalStateException()))
+                .onErrorComplete()
+                .block();
+
+        assertThat(signals).containsExactly(broken);
+        assertThat(Publishers.guard(picky, Mono.just(1)).toFuture()).isCompletedExceptionally();
+    }
+
+    @Test
     void guardWithoutPolicies_passesTheSignalsOn() {
         Guard none = Guard.of("none");
 

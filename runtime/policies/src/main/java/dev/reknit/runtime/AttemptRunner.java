@@ -161,7 +161,7 @@ final class AttemptRunner {
     /** Returns the subscription that a guard makes the attempts for; null for any other call. */
     @Nullable
     LazyCall<?> guardedSubscription() {
-        return body instanceof LazyCall.Source source ? source.subscription() : null;
+        return body instanceof LazyCall.Source<?> source ? source.subscription() : null;
     }
 
     /** Returns the call of a pool that the attempts belong to; null for a method. */

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * One subscription to a guarded lazy result. It receives the stage of its call before the first attempt, so it can
  * notify its subscriber, and be cancelled, while an attempt still occupies the subscribing thread. Thread-safe.
  *
- * @param <T> the type of the method's results, each of which {@link #apply} turns into a {@link LazyStage}
+ * @param <T> the type of the method's results, which {@link #apply} turns into {@link LazyStage}s unless their value is
+ *     {@linkplain #known known}
  * @hidden Internal; not part of the API.
  */
 public abstract class LazyCall<T>
@@ -35,6 +36,11 @@ public abstract class LazyCall<T>
         return null;
     }
 
+    /** Returns a completed stage if a result has its value without any work, and so cannot block; otherwise null. */
+    protected @Nullable CompletableFuture<?> known(T result) {
+        return null;
+    }
+
     /** Makes the call, unless the subscriber has cancelled. Call it once. */
     public final void run(DeferredResult.Call<T> guarded) {
         try {
@@ -50,22 +56,24 @@ public abstract class LazyCall<T>
     @SuppressWarnings("unchecked") // The stage is only read.
     public static <T> DeferredResult.Call<T> of(Guard guard, T source) {
         return work -> {
-            LazyCall<?> subscription = (LazyCall<?>) work;
-            Object stage = guard.callStage(/* key= */ null, new Source(subscription, source));
+            LazyCall<T> subscription = (LazyCall<T>) work;
+            Object stage = guard.callStage(/* key= */ null, new Source<>(subscription, source));
             if (stage == source) { // The guard has no policies.
                 stage = work.apply(source);
-                subscription.follow((LazyStage) stage);
+            }
+            if (subscription.call == null) { // The call has needed no driver.
+                subscription.follow((CompletableFuture<?>) Objects.requireNonNull(stage));
                 LazyStage.start(stage);
             }
             return (CompletableFuture<@Nullable Object>) Objects.requireNonNull(stage);
         };
     }
 
-    /** The body of a guard, which returns the same source for each attempt. */
-    record Source(LazyCall<?> subscription, Object source) implements Attempt {
+    /** The body of a guard, which returns the same source for each attempt. A known value stays on the fast path. */
+    record Source<T>(LazyCall<T> subscription, T source) implements Attempt {
         @Override
         public Object make() {
-            return source;
+            return Objects.requireNonNullElse(subscription.known(source), source);
         }
     }
 

@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpClientResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import kotlin.coroutines.Continuation;
 
 /** Returns responses whose body has not been read. */
 @Idempotent
@@ -49,6 +50,12 @@ final class Downloads {
     @Locked(value = "report", minHold = 1_000)
     CompletionStage<String> stageOnce() {
         return CompletableFuture.completedFuture("report");
+    }
+
+    /** Has the signature of a suspend function. */
+    @Locked("report")
+    Object suspending(Continuation<? super String> caller) {
+        return "report";
     }
 
     @RateLimit(value = 5, shared = true, name = "reports")

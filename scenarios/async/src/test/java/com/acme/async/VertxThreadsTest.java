@@ -34,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +42,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kotlin.coroutines.EmptyCoroutineContext;
+import kotlinx.coroutines.CoroutineScope;
+import kotlinx.coroutines.CoroutineScopeKt;
+import kotlinx.coroutines.CoroutineStart;
+import kotlinx.coroutines.ExecutorsKt;
+import kotlinx.coroutines.future.FutureKt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -250,6 +257,22 @@ class VertxThreadsTest {
 
         assertThat(outcome).isCompletedWithValue(isLost ? LockedException.class : "report");
         assertThat(onLoop).containsExactly(true, true);
+        assertThat(store.calls).containsExactly("take", "release");
+    }
+
+    @Test
+    void lockOfASuspendFunction_isTakenAndReleasedOffTheLoop() throws Exception {
+        CoroutineScope onLoop = CoroutineScopeKt.CoroutineScope(
+                ExecutorsKt.from((Executor) step -> on(loop, java.util.concurrent.Executors.callable(step))));
+
+        CompletableFuture<String> report = FutureKt.future(
+                onLoop,
+                EmptyCoroutineContext.INSTANCE,
+                CoroutineStart.DEFAULT,
+                (scope, caller) -> downloads.suspending(caller));
+        runUntil(report::isDone);
+
+        assertThat(report).isCompletedWithValue("report");
         assertThat(store.calls).containsExactly("take", "release");
     }
 

@@ -8,7 +8,7 @@ import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ final class StageLayer implements Layer {
 
     @Override
     public CompletionStage<?> waiting(CompletionStage<?> admission) {
-        return new Timed(admission, () -> Stages.cancel(admission, true), /* outlivesCancel= */ false);
+        return new Timed(admission, /* isAttempt= */ false);
     }
 
     @Override
@@ -66,11 +66,7 @@ final class StageLayer implements Layer {
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
         if (!isComplete) {
-            // A cancelled attempt of an intercepted (MicroProfile) method keeps its bulkhead permit until it ends.
-            return new Timed(
-                    stage,
-                    () -> timeUp(stage),
-                    /* outlivesCancel= */ run.method().isIntercepted());
+            return new Timed(stage, /* isAttempt= */ true);
         }
         // No timer was set for a stage that is already complete, but its work may have blocked the starting thread
         // until after the deadline.
@@ -121,53 +117,70 @@ final class StageLayer implements Layer {
         late = false;
     }
 
-    /** Completes like another stage, or fails at the deadline. */
-    private final class Timed extends CompletableFuture<@Nullable Object> {
+    /** Completes like another stage, or fails at the deadline. It is its own timer task and callback. */
+    private final class Timed extends CompletableFuture<@Nullable Object>
+            implements Runnable, BiConsumer<@Nullable Object, @Nullable Throwable> {
         private final CompletionStage<?> stage;
         private final Cancellable timer;
-        private final boolean outlivesCancel;
 
-        /** Set by whichever comes first: the deadline, the completion of the stage, or a cancellation. */
-        private final AtomicBoolean decided = new AtomicBoolean();
+        /** False if the stage is an admission. */
+        private final boolean isAttempt;
 
-        /**
-         * Wraps a stage.
-         *
-         * @param timeUp ends the work, before this stage fails
-         * @param outlivesCancel whether the work continues after cancellation, and so keeps its permits
-         */
-        Timed(CompletionStage<?> stage, Runnable timeUp, boolean outlivesCancel) {
-            this.outlivesCancel = outlivesCancel;
+        /** Guarded by this. */
+        private boolean isDecided;
+
+        Timed(CompletionStage<?> stage, boolean isAttempt) {
+            this.isAttempt = isAttempt;
             this.stage = stage;
-            this.timer = run.environment().scheduler().schedule(deadline.leftNanos(), () -> {
-                if (decided.compareAndSet(false, true)) {
-                    late = true;
-                    try {
-                        timeUp.run();
-                        completeExceptionally(policy.timedOut(run));
-                    } catch (RuntimeException | Error broken) {
-                        completeExceptionally(broken); // Nothing else completes this stage now.
-                    }
-                }
-            });
-            stage.whenComplete((value, failure) -> {
-                timer.cancel();
-                if (!decided.compareAndSet(false, true)) {
-                    return;
-                }
-                if (failure == null) {
-                    complete(value);
+            this.timer = run.environment().scheduler().schedule(deadline.leftNanos(), this);
+            stage.whenComplete(this);
+        }
+
+        /** Returns true for whichever comes first: the deadline, the completion of the stage, or a cancellation. */
+        private synchronized boolean decide() {
+            boolean isFirst = !isDecided;
+            isDecided = true;
+            return isFirst;
+        }
+
+        /** Ends the work at the deadline, and then fails this stage. */
+        @Override
+        public void run() {
+            if (!decide()) {
+                return;
+            }
+            late = true;
+            try {
+                if (isAttempt) {
+                    timeUp(stage);
                 } else {
-                    completeExceptionally(failure);
+                    Stages.cancel(stage, true);
                 }
-            });
+                completeExceptionally(policy.timedOut(run));
+            } catch (RuntimeException | Error broken) {
+                completeExceptionally(broken); // Nothing else completes this stage now.
+            }
+        }
+
+        @Override
+        public void accept(@Nullable Object value, @Nullable Throwable failure) {
+            timer.cancel();
+            if (!decide()) {
+                return;
+            }
+            if (failure == null) {
+                complete(value);
+            } else {
+                completeExceptionally(failure);
+            }
         }
 
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
-            if (decided.compareAndSet(false, true)) {
+            if (decide()) {
                 timer.cancel();
-                if (outlivesCancel) {
+                // A cancelled attempt of an intercepted (MicroProfile) method keeps its bulkhead permit until it ends.
+                if (isAttempt && run.method().isIntercepted()) {
                     run.abandon(StageLayer.this, stage);
                 }
                 super.cancel(mayInterruptIfRunning);
