@@ -191,7 +191,8 @@ class VertxThreadsTest {
 
     private Future<Object> fetchLocked(Function<HttpClientResponse, Future<?>> then) throws Exception {
         Supplier<Future<HttpClientResponse>> request = download();
-        Supplier<Future<?>> work = () -> request.get().compose(each -> then.apply(each).map(value -> (Object) value));
+        Supplier<Future<?>> work =
+                () -> request.get().compose(each -> then.apply(each).map(value -> (Object) value));
         Future<Object> result = on(loop, () -> downloads.fetchAny(work)).get();
         respond(200);
         runUntil(() -> result.isComplete() && store.calls.size() == 2);
@@ -293,14 +294,16 @@ class VertxThreadsTest {
         environment = new Environment(environment.clock(), environment.scheduler(), null);
         Supplier<CompletionStage<String>> work = () -> CompletableFuture.completedFuture("report");
 
-        CompletableFuture<String> first = on(loop, () -> downloads.stage(work)).get().toCompletableFuture();
+        CompletableFuture<String> first =
+                on(loop, () -> downloads.stage(work)).get().toCompletableFuture();
         assertThat(first).isNotDone();
         if (cancels) {
             first.cancel(true);
         }
         time.advance(ZERO);
         runUntil(first::isDone);
-        CompletableFuture<String> second = on(loop, () -> downloads.stage(work)).get().toCompletableFuture();
+        CompletableFuture<String> second =
+                on(loop, () -> downloads.stage(work)).get().toCompletableFuture();
         runUntil(second::isDone);
 
         assertThat(first.isCompletedExceptionally()).isEqualTo(cancels);

@@ -48,16 +48,17 @@ final class LockedLayer implements Layer {
         }
         NamedLock lock = policy.lock(name);
         NamedLock.Request newRequest = policy.request(lock);
+        CompletableFuture<NamedLock.Request> queued = CompletableFuture.completedFuture(newRequest);
         if (lock.enqueue(newRequest)) {
             lock.serveNext();
         }
         if (run.method().asynchronous() && !newRequest.isDone()) {
-            request = CompletableFuture.completedFuture(newRequest);
+            request = queued;
             policy.expire(lock, newRequest);
             return newRequest;
         }
         policy.await(lock, newRequest);
-        request = CompletableFuture.completedFuture(newRequest);
+        request = queued;
         return null;
     }
 

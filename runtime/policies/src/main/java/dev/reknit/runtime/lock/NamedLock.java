@@ -85,7 +85,9 @@ final class NamedLock {
         private volatile @Nullable CompletableFuture<@Nullable Void> released;
 
         private Request(
-                long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration, BooleanSupplier isOnEventLoop) {
+                long maxWaitNanos,
+                UnaryOperator<RuntimeException> wrapMisconfiguration,
+                BooleanSupplier isOnEventLoop) {
             this.maxWaitNanos = maxWaitNanos;
             this.wrapMisconfiguration = wrapMisconfiguration;
             this.isOnEventLoop = isOnEventLoop;

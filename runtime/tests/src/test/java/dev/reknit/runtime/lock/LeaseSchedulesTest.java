@@ -65,7 +65,7 @@ class LeaseSchedulesTest {
                 return;
             }
             if (request == null && asks) {
-                request = lock.request(Long.MAX_VALUE, failure -> failure, /* adapter= */ null);
+                request = lock.request(Long.MAX_VALUE, failure -> failure, () -> false);
                 if (lock.enqueue(request)) {
                     lock.serveNext();
                 }

@@ -78,7 +78,7 @@ class OpeningAndShutdownTest {
         assertThatThrownBy(() -> registry.lock("a", null)).hasMessageContaining("LeaseRegistry.use");
         registry.use(new MemoryLeaseStore(SystemTime.INSTANCE));
         NamedLock lock = registry.lock("a", null);
-        NamedLock.Request request = lock.request(0, failure -> failure, /* adapter= */ null);
+        NamedLock.Request request = lock.request(0, failure -> failure, () -> false);
         lock.enqueue(request);
         lock.serveNext();
         assertThat(request.isDone()).isTrue();
