@@ -79,8 +79,7 @@ class RecipeBuildsTest {
                 .doesNotContain("plugin");
         assertThat(changed.get("app/" + SETTINGS)).endsWith("\nreknit/compatibility = resilience4j\n\nRetry/delay = 5");
         assertThat(changed.get("client/pom.xml"))
-                .isEqualTo(pom(
-                        dependencies("dev.reknit:reknit-spring-boot-starter:V") + """
+                .isEqualTo(pom(dependencies("dev.reknit:reknit-spring-boot-starter:V") + """
                         <build>
                           <plugins>
                             <plugin>
