@@ -33,6 +33,7 @@ module dev.reknit.policies {
             dev.reknit.springboot,
             dev.reknit.weaver;
     exports dev.reknit.runtime.internal to
+            dev.reknit.aspectj,
             dev.reknit.backup,
             dev.reknit.durable,
             dev.reknit.jdbc,

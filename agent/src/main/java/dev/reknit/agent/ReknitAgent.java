@@ -43,9 +43,9 @@ public final class ReknitAgent {
                     jvm.appendToBootstrapClassLoaderSearch(self);
                 }
             } else if (hasRuntimeOfOtherFormat()) {
-                String refusal = "reknit: ERROR agent not started code=AGENT_START_FAILED failure=the program's Reknit"
-                        + " runtime has another weaving format than the agent; use the same release for both";
-                System.err.println(refusal);
+                String refusal = "the program's Reknit runtime has another weaving format than the agent;"
+                        + " use the same release for both";
+                System.err.println("reknit: ERROR agent not started code=AGENT_START_FAILED failure=".concat(refusal));
                 if (attached) {
                     System.setProperty(Startup.ATTACHED, refusal);
                     return;

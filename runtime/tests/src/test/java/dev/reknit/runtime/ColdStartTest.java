@@ -66,7 +66,7 @@ class ColdStartTest {
     /** In addition, for settings that do not concern the method. */
     private static final String SOURCES = """
             ConfigurablePolicies PlanBuilder$Explicit config.ClassPathFiles config.ClassPathFiles$Copies
-            config.Configuration config.Inputs config.Inputs$SystemProperties config.Overrides
+            config.Configuration config.FormerSettings config.Inputs config.Inputs$SystemProperties config.Overrides
             config.Overrides$Applied config.Policies config.Policies$Holding config.Settings config.Source
             config.Source$Keys config.Source$Variables config.Sources config.Target config.Values$Classes
             config.WorkingFile config.WorkingFile$Stamp internal.MaxAttempts ~Classify ~Idempotent

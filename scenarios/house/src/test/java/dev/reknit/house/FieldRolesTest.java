@@ -18,7 +18,7 @@ class FieldRolesTest {
             "the decision and its facts", "FieldRole DeclaredField FieldModel",
             "verification shares no logic", "DeepCopy CopyComparison",
             "a copy remembers the decision", "Capture FieldsCodec",
-            "Java serialization has its own rules", "SerialClass SerialVersion",
+            "Java serialization has its own rules", "SerialClass SerialVersion Faults",
             "a serialized form may restore transient fields", "CollectionSubclassSerializer TypeVerdicts",
             "the allowlist is wider than the state", "DeclaredTypes",
             "generated fields", "ClassRewriter MarkMembers Members",

@@ -104,12 +104,12 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
      * @throws ReflectiveOperationException if the class is not woven
      */
     public static Shape of(Class<?> type) throws ReflectiveOperationException {
+        OpenPackages.share(type);
+        java.lang.reflect.Field constant = type.getDeclaredField(CONSTANT);
         // Reading the constant initializes the class, which rejects every other numbered format.
         if (List.of(type.getInterfaces()).contains(MockAccess.class) && !declares(type, FORMAT)) {
             throw WeavingFormat.unnumbered(type);
         }
-        OpenPackages.share(type);
-        java.lang.reflect.Field constant = type.getDeclaredField(CONSTANT);
         constant.setAccessible(true);
         return parse(String.valueOf(constant.get(null)));
     }
