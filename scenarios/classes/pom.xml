@@ -18,6 +18,11 @@
             <artifactId>reknit-runtime</artifactId>
             <scope>provided</scope>
         </dependency>
+        <!-- The agent's jar has no adapters. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-reactor</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.projectreactor</groupId>
             <artifactId>reactor-core</artifactId>

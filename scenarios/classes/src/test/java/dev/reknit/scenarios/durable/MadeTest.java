@@ -195,7 +195,7 @@ class MadeTest {
             Account first = make(WRITTEN, 1);
             assertThatThrownBy(() -> first.deposit(5))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageFindingMatch("include it in weaving|weave it at build time");
+                    .hasMessageFindingMatch("include it in weaving|weave it at build time|annotate this method, too");
             assertThat(first.cents()).isZero();
             make(WRITTEN, 1);
             assertThat(run.events(CheckpointEvent.Impossible.class))
