@@ -30,6 +30,7 @@ class StoredNamesTest {
     private static final List<String> RECORDED_WITHOUT_FIXTURE = List.of(
             "async.internal.MessageFailure",
             "runtime.WeavingFormatError", // Only as a cause, as of a CompletionException.
+            "runtime.internal.SetupException",
             "spring.NotWovenException",
             "spring.internal.http.GuardedFeignClient$WriteAbandoned");
 

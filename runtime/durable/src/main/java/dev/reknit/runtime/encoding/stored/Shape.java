@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding.stored;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.WeavingFormat;
-import dev.reknit.runtime.encoding.bytebuddy.MockAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,6 +26,9 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
 
     /** The name of the constant that has the weaving format of a class which the weaver has made saveable. */
     private static final String FORMAT = "reknit$format";
+
+    /** The interface that the weaver adds, in a higher layer. Reknit's own saveable classes lack it. */
+    private static final String WOVEN_INTERFACE = "dev.reknit.runtime.encoding.bytebuddy.MockAccess";
 
     /**
      * A saved field.
@@ -107,7 +109,7 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
         OpenPackages.share(type);
         java.lang.reflect.Field constant = type.getDeclaredField(CONSTANT);
         // Reading the constant initializes the class, which rejects every other numbered format.
-        if (List.of(type.getInterfaces()).contains(MockAccess.class) && !declares(type, FORMAT)) {
+        if (!declares(type, FORMAT) && isMadeByWeaver(type)) {
             throw WeavingFormat.unnumbered(type);
         }
         constant.setAccessible(true);
@@ -117,6 +119,15 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
     /** Returns whether a class itself, not only a superclass, was woven as a part of durable state. */
     public static boolean isWoven(Class<?> type) {
         return declares(type, CONSTANT);
+    }
+
+    private static boolean isMadeByWeaver(Class<?> type) {
+        for (Class<?> each : type.getInterfaces()) {
+            if (each.getName().equals(WOVEN_INTERFACE)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean declares(Class<?> type, String field) {
