@@ -59,19 +59,16 @@ class SilentFaultWarningsTest {
 
         assertThat(program.problems())
                 .map(Problem::code)
-                .containsExactly(
-                        WeaveCode.STATE_HAS_POOL_INSTANCES,
-                        WeaveCode.STATE_CONSTANT_UNEQUAL,
-                        WeaveCode.STATE_READ_RESOLVE_IGNORED);
+                .containsExactly(WeaveCode.STATE_HAS_POOL_INSTANCES);
         assertThat(program.run(false, "old")).isEqualTo("old true true 3");
-        assertThat(program.run(false, "new")).isEqualTo("old false true 3");
+        assertThat(program.run(false, "new")).isEqualTo("old true true 3");
     }
 
     @Test
     void agent_logsTheWarnings_andTheAdviceForPoolsHelps() throws Exception {
         DeclaringProgram program = new DeclaringProgram(Way.AGENT, folder).build(FAULTS.formatted(""), List.of());
         assertThat(program.run(false, "old")).startsWith("old");
-        assertThat(program.log()).contains("STATE_HAS_POOL_INSTANCES", "STATE_READ_RESOLVE_IGNORED");
+        assertThat(program.log()).contains("STATE_HAS_POOL_INSTANCES");
 
         program.build(FAULTS.formatted("@Ephemeral"), List.of());
 
@@ -185,8 +182,8 @@ class SilentFaultWarningsTest {
     }
 
     @Test
-    void readResolve_isReportedOnlyWhereRecoveryDiffersWithoutIt() throws Exception {
-        String interns = "Object readResolve() { return Known.ALL.get(this); }";
+    void readResolve_isRejectedOnlyWhereRecoveryCannotCallIt() throws Exception {
+        String interns = "Object readResolve() { return Known.ALL.get(this); } int uses;";
         String source = """
                 import java.io.Serializable;
                 class Known { static final Map<Object, Object> ALL = new HashMap<>(); }
@@ -195,12 +192,12 @@ class SilentFaultWarningsTest {
                 class Heir extends Base implements Serializable {}
                 interface Shape {}
                 class Circle implements Shape, Serializable { INTERNS }
-                record Code(String text) implements Serializable { INTERNS }
+                record Code(String text) implements Serializable { Object readResolve() { return Known.ALL.get(this); } }
                 class Hiding { private INTERNS }
                 class Unrelated extends Hiding implements Serializable {}
                 class NotSerializable { INTERNS }
                 class Rebuilt implements Serializable { INTERNS @AfterRecovery void rebuild() {} }
-                enum Size { SMALL; INTERNS }
+                enum Size { SMALL; Object readResolve() { return Known.ALL.get(this); } }
                 class Amount implements Serializable {
                     static final Amount ZERO = new Amount(0);
                     final int cents;
@@ -215,11 +212,16 @@ class SilentFaultWarningsTest {
                     private Size size; private Amount amount; private org.joda.money.CurrencyUnit ofALibrary;
                     @Ephemeral private Outside outside;
                 }""";
-        assertThat(warnings(
-                        WeaveCode.STATE_READ_RESOLVE_IGNORED,
-                        "(a) com.acme.(\\w+),",
-                        source.replace("INTERNS", interns)))
-                .containsExactlyInAnyOrder("a Unit", "a Base", "a Circle", "a Code");
+        assertThat(rejectedClasses(source.replace("INTERNS", interns))).containsExactlyInAnyOrder("Unit", "Heir");
+        assertThat(rejectedClasses(source.replace("INTERNS", interns).replace("private List<Unit> units; private Heir heir;", "")))
+                .containsExactly("Circle");
+    }
+
+    private List<String> rejectedClasses(String source) throws Exception {
+        return build(source).problems().stream()
+                .filter(each -> each.severity() == Problem.Severity.ERROR)
+                .map(each -> each.message().replaceFirst(".*? com.acme.(\\w+), whose readResolve .*", "$1"))
+                .toList();
     }
 
     @Test

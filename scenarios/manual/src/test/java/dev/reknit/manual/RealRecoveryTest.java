@@ -88,7 +88,7 @@ class RealRecoveryTest {
 
     /** Changes that recovery accepts without an exception. */
     private static final String SILENT = """
-            class Rate { static final Rate STANDARD = new Rate([[19|21]]); final int percent; Rate(int p) { percent = p; } }
+            class Rate { static final Rate STANDARD = new Rate(n -> n * [[19|21]]); final java.util.function.IntUnaryOperator tax; Rate(java.util.function.IntUnaryOperator t) { tax = t; } }
             record OrderId(long value) { }
             class Repository<K, V> { final Map<K, V> all = new HashMap<>(); }
             class Price {

@@ -35,7 +35,6 @@ final class Verdict {
             WeaveCode.CONSTANT_MAY_CHANGE,
             WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
             WeaveCode.STATE_HAS_POOL_INSTANCES,
-            WeaveCode.STATE_READ_RESOLVE_IGNORED,
             WeaveCode.METHOD_TOO_LONG);
 
     private final WovenProject project;

@@ -1,7 +1,10 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.state.ConstantHolders;
+import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
@@ -11,6 +14,7 @@ import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.NestMembers.Member;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -149,8 +153,8 @@ final class Saving {
     }
 
     /**
-     * Returns the names of the classes that the state of a durable class may contain, and of the renamed classes,
-     * separated by commas. Returns null unless the class is a durable member of the nest.
+     * Returns the names of the classes that the state of a durable class may contain, of the holders of its
+     * constants and of the renamed classes, separated by commas. Returns null unless the class is a durable member of the nest.
      */
     private @Nullable String allowlistWithRenamed(
             ClassModel type, NestMembers nestMembers, TrackingDecisions.Plans plans) {
@@ -160,6 +164,11 @@ final class Saving {
         }
         List<String> names = new ArrayList<>(
                 List.of(allowlist(type, member.classFile(), plans).split(",", -1)));
+        List<String> state = names.stream().map(each -> each.replace('.', '/')).toList();
+        Set<String> candidates = new HashSet<>(subtypes.of(DurableCheck.ANY_TYPE));
+        candidates.addAll(state);
+        candidates.addAll(nestMembers.members().keySet());
+        ConstantHolders.of(candidates, state, index).forEach(each -> names.add(ConstantSerializer.HOLDER_PREFIX + each));
         for (String each : renamed) {
             if (!names.contains(each)) {
                 names.add(RenamedClasses.PREFIX + each);

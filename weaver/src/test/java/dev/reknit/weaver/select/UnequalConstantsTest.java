@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A constant that is declared outside of its own class is recovered as a copy. */
+/** A constant that can change is recovered as a copy. */
 class UnequalConstantsTest {
     static final class Role {
-        final String name;
+        String name;
 
         Role(String name) {
             this.name = name;

@@ -25,6 +25,9 @@ public final class ClassTable extends DescriptorTable {
     /** The classes for which {@link #isExcluded} has returned true. */
     private volatile List<Serializer> excluded = List.of();
 
+    /** Whether constants are written like other objects, instead of by name. */
+    public boolean hasConstantsAsData;
+
     /** Creates an empty table. */
     public ClassTable() {}
 

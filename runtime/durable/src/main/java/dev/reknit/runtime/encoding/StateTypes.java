@@ -138,9 +138,12 @@ public final class StateTypes {
      */
     public static StateTypes of(@Nullable ClassLoader loader, Collection<String> names, StateOwners owners) {
         List<Class<?>> given = new ArrayList<>();
+        List<Class<?>> holders = new ArrayList<>();
         for (String each : names) {
             try {
-                if (!each.startsWith(RenamedClasses.PREFIX)) {
+                if (each.startsWith(ConstantSerializer.HOLDER_PREFIX)) {
+                    holders.add(Class.forName(each.substring(1), false, loader));
+                } else if (!each.startsWith(RenamedClasses.PREFIX)) {
                     given.add(Class.forName(each, false, loader));
                 }
             } catch (ClassNotFoundException | LinkageError e) {
@@ -159,6 +162,9 @@ public final class StateTypes {
                 loader == null || constants.isEmpty() ? null : new DeclaredConstants(loader, constants));
         DeclaredTypes.from(given).forEach(types::add);
         given.forEach(types::add);
+        for (Class<?> each : holders) {
+            ConstantSerializer.addHolder(each, types);
+        }
         return types;
     }
 
@@ -233,7 +239,7 @@ public final class StateTypes {
         }
         // Only a reference was stored: the name of a constant, or the key of another durable object.
         if (descriptor.kind() == Kind.NAMED) {
-            return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
+            return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type).reading(descriptor.constants()) : OwnerSerializer.of(type);
         }
         return requireSameKind(inStoredFormat(type, descriptor), descriptor);
     }

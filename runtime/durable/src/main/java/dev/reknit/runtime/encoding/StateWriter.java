@@ -185,6 +185,11 @@ public class StateWriter extends ByteOutput {
         return classes.types();
     }
 
+    /** Returns whether the constants that need no declaration are written by name. */
+    public boolean namesConstants() {
+        return !classes.hasConstantsAsData;
+    }
+
     public StateOwners owners() {
         return classes.owners();
     }

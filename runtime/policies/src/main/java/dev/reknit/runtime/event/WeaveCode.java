@@ -50,7 +50,6 @@ public enum WeaveCode implements Condition {
     RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
-    STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),
     REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
     LIBRARY_UNWOVEN("named library is not woven"),
     LIBRARY_WOVEN_AS_STATE("transient fields of a jar's class are not state");

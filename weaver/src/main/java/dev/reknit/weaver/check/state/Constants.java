@@ -5,6 +5,7 @@ import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -130,7 +131,7 @@ final class Constants {
     /** Reports a class without constants or {@code equals} that keeps its instances in a static array or collection. */
     private void checkInterned(Problems problems) {
         String own = "L" + type.name() + ";";
-        boolean isUnequal = hasIdentity(type, each -> false)
+        boolean isUnequal = hasIdentity(type, each -> each.method("readResolve", "()Ljava/lang/Object;").isPresent())
                 && NamedConstants.of(type).noneMatch(each -> each.descriptor().equals(own));
         type.fields().stream()
                 .filter(each -> isUnequal && each.isStatic())
@@ -175,9 +176,10 @@ final class Constants {
                                 isAbstract(each) ? hasUnequalSubtype(each, subtypes, seen) : isRecoveredUnequal(each));
     }
 
-    /** Only the constants in a value's own class or its superclasses are saved by name without a declaration. */
+    /** The constants in a value's own class or its superclasses are saved by name without a declaration. */
     private boolean isRecoveredUnequal(ClassModel value) {
-        return hasIdentity(value, each -> each.name().equals(type.name()));
+        return hasIdentity(value, each -> each.name().equals(type.name()))
+                && !(Application.of(durable.index(), durable.type().name()).weaves(value) && ConstantHolders.keepsIdentity(type, value, durable.index()));
     }
 
     /** Returns whether a class is saved as data without {@code equals}, and no class of its hierarchy is exempt. */

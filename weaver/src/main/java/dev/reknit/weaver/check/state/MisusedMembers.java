@@ -46,17 +46,15 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
         });
         checkLazyValues(at.type());
         parts(state).forEach(this::checkLazyValues);
+        parts(state).forEach(this::checkReadResolve);
     }
 
     /** Checks the parts of a durable class that {@link #reject} has accepted, now including the known subtypes. */
     public void checkSaved(StateTypes state) {
-        Application application = Application.of(at.index(), at.type().name());
         for (ClassModel part : parts(state)) {
             checkPools(part);
             checkLazyValues(part);
-            if (application.weaves(part)) {
-                checkReadResolve(part);
-            }
+            checkReadResolve(part);
         }
     }
 
@@ -192,7 +190,10 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
                 .flatMap(each -> each.methods().stream())
                 .anyMatch(
                         each -> each.annotation(TransientFields.AFTER_RECOVERY).isPresent());
-        if (isRebuilt || !at.types().is(type.name(), "java/io/Serializable")) {
+        if (isRebuilt
+                || !at.types().is(type.name(), "java/io/Serializable")
+                || ConstantHolders.isFinal(type, at.index())
+                || !Application.of(at.index(), at.type().name()).weaves(type)) {
             return;
         }
         for (ClassModel declarer : classes) {
@@ -201,13 +202,12 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
             if (method != null) {
                 boolean applies = declarer.equals(type) || !method.has(Opcodes.ACC_PRIVATE);
                 if (applies && !bodyOf(declarer, method).stream().allMatch(each -> readsOwnValue(each, declarer))) {
-                    problems.warning(
-                            WeaveCode.STATE_READ_RESOLVE_IGNORED,
+                    problems.error(
                             at,
-                            "may refer to a " + declarer.binaryName()
-                                    + ", which is woven, so recovery does not call its readResolve, and an interned"
-                                    + " object becomes a copy; compare it by equals or save its key instead, and move"
-                                    + " any initialization to a method with @AfterRecovery");
+                            "may refer to a " + type.binaryName()
+                                    + ", whose readResolve recovery cannot call, since the class has saved fields that"
+                                    + " are not final; make them final, or give the class an @AfterRecovery method,"
+                                    + " which recovery calls instead");
                 }
                 return;
             }

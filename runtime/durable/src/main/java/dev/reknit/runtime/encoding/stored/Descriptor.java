@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param levels the shapes of the class and its superclasses, the topmost first; never empty
  * @param contents the kind of data that follows the fields
  * @param version the version of the codec, or the code of a library object's serialized {@link Form}; otherwise 0
- * @param constants the names of an enum's constants, by ordinal; otherwise empty
+ * @param constants the names of an enum's constants, by ordinal, or the name and the data of one other constant;
+ *     otherwise empty
  * @param fields the fields of all levels in written order: the final ones of each level, then the others
  */
 public record Descriptor(

@@ -3,7 +3,9 @@ package dev.reknit.runtime.encoding.types;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.ValueCopier;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -14,15 +16,26 @@ import java.lang.reflect.Modifier;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serializer for the constants of a woven class, such as {@code static final Status OPEN = new Status("open")}. A
- * constant is written as the name of its field, so that {@code ==} still holds after recovery. This applies only to
- * classes whose fields are all final.
+ * The serializer for the constants of a class whose fields are all final, such as {@code static final Status OPEN = new
+ * Status("open")}. A constant is written as the name of its field, so that {@code ==} still holds after recovery. An
+ * immutable constant of a woven class is written by a {@link ConstantWithData}.
+ *
+ * <p>If the class is woven and has no {@code equals}, the immutable constants in the other classes of the application
+ * count too. Their names are qualified.
  */
 public final class ConstantSerializer extends Serializer {
+    /** Starts an allowlist entry by which the weaver lists a class that holds the constants of another. */
+    public static final String HOLDER_PREFIX = "=";
+
     private static final Shape.Field NAME = new Shape.Field("constant", "Ljava/lang/String;", /* isFinal= */ true);
 
     private static final ClassValue<ConstantSerializer> BY_CLASS = new ClassCache<>() {
@@ -35,7 +48,19 @@ public final class ConstantSerializer extends Serializer {
         }
     };
 
-    private final Map<Object, String> names = new IdentityHashMap<>();
+    /** The name of each constant. The map is replaced when another class adds constants. */
+    private volatile Map<Object, String> names = new IdentityHashMap<>();
+
+    /** The fields of other classes that hold constants of this one. */
+    private final Set<Field> ofOtherClasses = new CopyOnWriteArraySet<>();
+
+    /** Those of {@link #ofOtherClasses} that have not been read yet, or were still null. */
+    private final Queue<Field> unread = new ConcurrentLinkedQueue<>();
+
+    /** The serializer that writes each constant, by its name. */
+    private final Map<String, Serializer> writers = new ConcurrentHashMap<>();
+
+    private final Map<List<String>, Serializer> byData = new ConcurrentHashMap<>();
 
     private ConstantSerializer(Class<?> type, Shape shape) {
         super(type, List.of(shape), Descriptor.of(Kind.NAMED, List.of(shape.bare())));
@@ -63,7 +88,7 @@ public final class ConstantSerializer extends Serializer {
                 && type().isAssignableFrom(field.getType());
     }
 
-    private static @Nullable Object value(Field field) {
+    static @Nullable Object value(Field field) {
         try {
             field.setAccessible(true);
             return field.get(null);
@@ -76,6 +101,78 @@ public final class ConstantSerializer extends Serializer {
         return BY_CLASS.get(type);
     }
 
+    /** Makes the constants that a class holds of woven classes without {@code equals} keep their identity. */
+    public static void addHolder(Class<?> holder, StateTypes types) {
+        for (Field each : DeclaredConstants.constantsOf(holder)) {
+            Class<?> type = each.getType();
+            if (!type.isAssignableFrom(holder)
+                    && Saveable.class.isAssignableFrom(type)
+                    && Serializers.of(type) instanceof SaveableSerializer saveable
+                    && !saveable.isDurableClass()
+                    && saveable.descriptor().isFixed()
+                    && !ValueCopier.hasEquals(type)
+                    && of(type).ofOtherClasses.add(each)
+                    && !DeclaredConstants.declares(types, each)) {
+                of(type).unread.add(each);
+                saveable.expectConstants();
+            }
+        }
+    }
+
+    static boolean isOfOtherClass(String name) {
+        return name.contains(".");
+    }
+
+    private @Nullable String nameOf(Object object) {
+        if (!unread.isEmpty()) {
+            for (Field each : unread) {
+                Object value = value(each);
+                if (value != null) {
+                    if (ConstantData.of(value) != null) {
+                        name(value, DeclaredConstants.nameOf(each));
+                    }
+                    unread.remove(each);
+                }
+            }
+        }
+        return names.get(object);
+    }
+
+    private synchronized void name(Object constant, String name) {
+        Map<Object, String> more = new IdentityHashMap<>(names);
+        more.putIfAbsent(constant, name);
+        names = more;
+    }
+
+    /** Makes a constant of the class itself be written without its data. Returns false for any other object. */
+    static boolean omitData(Object object) {
+        ConstantSerializer constants = ofConstant(object);
+        String name = constants == null ? null : constants.names.get(object);
+        if (constants == null || name == null || isOfOtherClass(name)) {
+            return false;
+        }
+        constants.writers.put(name, constants);
+        return true;
+    }
+
+    /** Returns the serializer of a constant: this one, unless its data is stored too. */
+    @Override
+    public Serializer of(Object object) {
+        String name = nameOf(object);
+        Serializer known = name == null ? this : writers.get(name);
+        if (known == null) {
+            ConstantData data = object instanceof Saveable ? ConstantData.of(object) : null;
+            Serializer found = data == null ? this : reading(List.of(name, data.classes(), data.objects()));
+            known = writers.computeIfAbsent(name, any -> found);
+        }
+        return known;
+    }
+
+    /** Returns the serializer of a stored constant, given the {@link Descriptor#constants} of its description. */
+    public Serializer reading(List<String> stored) {
+        return stored.isEmpty() ? this : byData.computeIfAbsent(stored, any -> new ConstantWithData(this, stored));
+    }
+
     /** Returns whether a descriptor was written by this kind of serializer. */
     public static boolean isOf(Descriptor descriptor) {
         return descriptor.fields().get(0).name().equals(NAME.name());
@@ -85,9 +182,9 @@ public final class ConstantSerializer extends Serializer {
      * Returns the serializer of an object that is a constant of its class or a superclass; null if the object is not
      * such a constant.
      */
-    public static @Nullable Serializer ofConstant(Object object) {
+    public static @Nullable ConstantSerializer ofConstant(Object object) {
         for (Class<?> each = object.getClass(); isSavedByFields(each); each = each.getSuperclass()) {
-            if (of(each).names.containsKey(object)) {
+            if (of(each).nameOf(object) != null) {
                 return of(each);
             }
         }
@@ -116,23 +213,37 @@ public final class ConstantSerializer extends Serializer {
     @Override
     public Object make(StateReader from) {
         String name = from.takeText();
-        for (Field each : type().getDeclaredFields()) {
-            if (isConstant(each)
-                    && (each.getName().equals(name)
-                            || EnumSerializer.formerNames(each).contains(name))) {
-                Object value = value(each);
-                if (value != null) {
-                    from.graph().noteConstant(each);
-                    return value;
-                }
+        Field field = find(name);
+        Object value = field == null ? null : value(field);
+        if (field != null && value != null) {
+            from.graph().noteConstant(field);
+            if (of(value) != this) {
+                from.graph().noteDiffersFromStored();
             }
+            return value;
         }
         Object successor = JacksonFactories.successor(type(), name);
         if (successor != null) {
             from.graph().noteDiffersFromStored(); // The replacement is not in any checkpoint yet.
             return successor;
         }
-        throw new StateReadException("The saved state has the constant " + type().getName() + '.' + name
+        throw missing(name);
+    }
+
+    /** Returns the field with a stored name, or with that former name; null if there is none. */
+    @Nullable
+    Field find(String name) {
+        Stream<Field> fields = isOfOtherClass(name)
+                ? ofOtherClasses.stream().filter(each -> DeclaredConstants.namesOf(each).contains(name))
+                : Stream.of(type().getDeclaredFields())
+                        .filter(this::isConstant)
+                        .filter(each -> each.getName().equals(name)
+                                || EnumSerializer.formerNames(each).contains(name));
+        return fields.findFirst().orElse(null);
+    }
+
+    StateReadException missing(String name) {
+        return new StateReadException("The saved state has the constant " + type().getName() + '.' + name
                 + ", which no longer exists. "
                 + (Saveable.class.isAssignableFrom(type())
                         ? "Restore it, or annotate its replacement with @FormerNames(\"" + name + "\")."

@@ -81,7 +81,7 @@ public final class DeclaredConstants {
         }
     }
 
-    private static List<Field> constantsOf(Class<?> owner) {
+    static List<Field> constantsOf(Class<?> owner) {
         OpenPackages.share(owner);
         return Stream.of(owner.getDeclaredFields())
                 .filter(each -> Modifier.isStatic(each.getModifiers()) && Modifier.isFinal(each.getModifiers()))
@@ -91,8 +91,25 @@ public final class DeclaredConstants {
                 .toList();
     }
 
-    private static String nameOf(Field field) {
+    static String nameOf(Field field) {
         return field.getDeclaringClass().getName() + '.' + field.getName();
+    }
+
+    /** Returns the qualified name of a field, followed by its former ones. */
+    static List<String> namesOf(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        List<String> names = new ArrayList<>(List.of(nameOf(field)));
+        for (String former : EnumSerializer.formerNames(field)) {
+            names.add(former.contains(".") ? former : owner.getName() + '.' + former);
+        }
+        EnumSerializer.formerNames(owner).forEach(former -> names.add(former + '.' + field.getName()));
+        return names;
+    }
+
+    /** Returns whether the setting that applies to a state declares a field. */
+    static boolean declares(StateTypes types, Field field) {
+        DeclaredConstants declared = types.constants();
+        return declared != null && declared.has(nameOf(field));
     }
 
     private void add(Field field) {
@@ -102,10 +119,7 @@ public final class DeclaredConstants {
                     + ", whose package is not open: " + OpenPackages.cure(owner));
         }
         fields.put(nameOf(field), field);
-        for (String former : EnumSerializer.formerNames(field)) {
-            fields.putIfAbsent(former.contains(".") ? former : owner.getName() + '.' + former, field);
-        }
-        EnumSerializer.formerNames(owner).forEach(former -> fields.putIfAbsent(former + '.' + field.getName(), field));
+        namesOf(field).forEach(each -> fields.putIfAbsent(each, field));
         unassigned.add(field);
     }
 
@@ -141,7 +155,7 @@ public final class DeclaredConstants {
         Serializer ofClass = Serializers.of(type);
         boolean hasOtherName = ofClass instanceof RefusedSerializer
                 ? ofClass.isComparator
-                : ofClass.descriptor().isFixed() && ConstantSerializer.ofConstant(value) != null;
+                : ofClass.descriptor().isFixed() && ConstantSerializer.omitData(value);
         if (!hasOtherName) {
             NAMES.putIfAbsent(value, nameOf(field));
             ofClass.hasDeclaredConstants = true;

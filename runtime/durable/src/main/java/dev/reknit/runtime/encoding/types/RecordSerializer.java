@@ -121,6 +121,11 @@ final class RecordSerializer extends Serializer {
     }
 
     @Override
+    public Field field(int index) {
+        return fields[index];
+    }
+
+    @Override
     public void write(Object object, StateWriter to) {
         try {
             for (MethodHandle each : writers) {
@@ -133,13 +138,17 @@ final class RecordSerializer extends Serializer {
         }
     }
 
+    @Override
+    public Object make(StateReader from) {
+        return ReadResolve.apply(create(from), from);
+    }
+
     /**
      * Creates a record. Its components are usually filled later, which fails for an <i>eager</i> class: one whose
      * constructor copies or rejects them. Only a construction reveals that. So at the first such record of a class,
      * {@code foundEager} marks the class, and that record is constructed again.
      */
-    @Override
-    public Object make(StateReader from) {
+    private Object create(StateReader from) {
         Object[] values = from.takeAll(shapes().get(0).fields());
         if (descriptor().kind() == Kind.VALUE) {
             return construct(values);

@@ -152,7 +152,7 @@ public final class SaveableSerializer extends Serializer {
             putOtherOwner(object, owner, to);
             return;
         }
-        Serializer constant = hasConstants() ? ConstantSerializer.ofConstant(object) : null;
+        Serializer constant = hasConstants() && to.namesConstants() ? ConstantSerializer.ofConstant(object) : null;
         if (constant != null) {
             constant.put(object, to);
         } else {
@@ -177,6 +177,11 @@ public final class SaveableSerializer extends Serializer {
             to.owners().referredTo(object);
         }
         OwnerSerializer.of(type()).put(object, to);
+    }
+
+    /** Makes {@link #put} look for constants, since another class holds some. */
+    void expectConstants() {
+        hasConstants = true;
     }
 
     private boolean hasConstants() {
@@ -213,7 +218,7 @@ public final class SaveableSerializer extends Serializer {
             for (int each : from.addedFinals()) {
                 FieldInitializers.initialize(field(each), made);
             }
-            return made;
+            return ReadResolve.apply(made, from);
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {

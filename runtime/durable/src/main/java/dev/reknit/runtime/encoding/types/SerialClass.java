@@ -147,7 +147,7 @@ record SerialClass(
     }
 
     /** Returns the method {@code writeReplace} or {@code readResolve} that applies to a class; null if it has none. */
-    private static @Nullable Method inherited(Class<?> type, String name) {
+    static @Nullable Method inherited(Class<?> type, String name) {
         for (Class<?> each = type; each != null && !StateTypes.isPlatform(each); each = each.getSuperclass()) {
             Method method = declared(each, name);
             if (method != null) {
