@@ -23,7 +23,7 @@ public interface ReactiveResult<T> extends DeferredResult<T> {
         return false;
     }
 
-    /** Returns whether a value loses data unless the caller receives it in the turn of the event loop that made it. */
+    /** Returns whether a value may lose data unless the caller receives it in the turn of the event loop that made it. */
     default boolean isPerishable(@Nullable Object value) {
         return false;
     }

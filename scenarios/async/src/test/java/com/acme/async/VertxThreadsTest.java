@@ -157,22 +157,37 @@ class VertxThreadsTest {
         assertThat(store.calls).isEmpty();
     }
 
-    static Stream<Function<HttpClientResponse, Future<?>>> wrappers() {
+    static Stream<Function<HttpClientResponse, Object>> wrappers() {
         return Stream.of(
-                Future::succeededFuture,
-                response -> Future.succeededFuture(Map.of("a", List.of(Optional.of(response)))),
-                response -> Future.succeededFuture(Tuple2.of("a", new Downloads.Download("b", response))),
-                response -> Future.succeededFuture(io.vertx.mutiny.core.http.HttpClientResponse.newInstance(response)),
-                response -> Future.all(Future.succeededFuture("a"), Future.succeededFuture(response)));
+                response -> response,
+                response -> Map.of("a", List.of(Optional.of(response))),
+                response -> Tuple2.of("a", new Downloads.Download("b", response)),
+                io.vertx.mutiny.core.http.HttpClientResponse::newInstance,
+                response -> Future.all(Future.succeededFuture("a"), Future.succeededFuture(response)),
+                response -> (Supplier<Object>) () -> response,
+                CompletableFuture::completedFuture,
+                response -> Stream.concat(Stream.generate(Object::new).limit(2_000), Stream.of(response))
+                        .toList());
     }
 
     @ParameterizedTest
     @MethodSource("wrappers")
-    void lockedResponse_thatNoDeclarationShows_failsTheCall(Function<HttpClientResponse, Future<?>> wrap)
+    void lockedResponse_thatNoDeclarationShows_keepsItsBody(Function<HttpClientResponse, Object> wrap)
             throws Exception {
-        Future<Object> result = fetchLocked(wrap);
+        Supplier<Future<HttpClientResponse>> request = download();
+        CompletableFuture<HttpClientResponse> response = new CompletableFuture<>();
+        Supplier<Future<?>> work = () -> request.get().map(each -> {
+            response.complete(each);
+            return wrap.apply(each);
+        });
 
-        assertThat(result.cause()).hasMessageContaining("Read the stream in the method");
+        Future<?> body = on(loop, () -> downloads.fetchAny(work).compose(any -> response.join().body())).get();
+        respond(200);
+        runUntil(body::isComplete);
+        time.advance(ZERO); // Runs the scheduled release, which finds the lock released.
+
+        assertThat(body.result()).hasToString("995");
+        assertThat(store.calls).hasSize(2).startsWith("take");
     }
 
     @ParameterizedTest

@@ -42,7 +42,7 @@ public final class AsyncResults implements ReactiveResult<Void> {
 
     @Override
     public boolean isPerishable(@Nullable Object value) {
-        return value != null && ReadStreams.isInValue(value);
+        return value != null && ReadStreams.mayBeInValue(value);
     }
 
     @Override

@@ -25,6 +25,9 @@ final class ReadStreams {
     /** Limits the time that a search takes on the event loop. */
     private static final int MAX_VISITS = 1_000;
 
+    /** Stands for the parts of an object that cannot be read. */
+    private static final Object UNKNOWN = new Object();
+
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
@@ -41,12 +44,16 @@ final class ReadStreams {
         return ReadStreams.<Class<?>>reaches(
                 type,
                 each -> SHAPES.get(each).isStream(),
-                each -> SHAPES.get(each).fields().stream().map(Field::getType));
+                each -> SHAPES.get(each).fields().stream().filter(field -> !field.isSynthetic()).map(Field::getType));
     }
 
-    /** Searches a value, its fields and its elements. */
-    static boolean isInValue(Object value) {
-        return reaches(value, each -> SHAPES.get(each.getClass()).isStream(), ReadStreams::parts);
+    /** Searches a value, its fields and its elements. Returns true also if the search cannot see all of them. */
+    static boolean mayBeInValue(Object value) {
+        int[] visits = {0};
+        return reaches(
+                value,
+                each -> each == UNKNOWN || ++visits[0] == MAX_VISITS || SHAPES.get(each.getClass()).isStream(),
+                ReadStreams::parts);
     }
 
     /** Searches breadth-first. */
@@ -59,9 +66,9 @@ final class ReadStreams {
             }
             try {
                 parts.apply(found.get(i))
-                        .limit(MAX_VISITS - found.size())
                         .filter(Objects::nonNull)
                         .filter(seen::add)
+                        .limit(MAX_VISITS - found.size())
                         .forEach(found::add);
             } catch (RuntimeException unreadable) {
                 // Another thread is changing a collection, which therefore was not made in this turn.
@@ -87,14 +94,18 @@ final class ReadStreams {
         if (value.getClass().getClassLoader() == null && value instanceof Collection<?> elements) {
             return elements.stream();
         }
-        return SHAPES.get(value.getClass()).fields().stream().map(each -> read(each, value));
+        Class<?> type = value.getClass();
+        if (type.getClassLoader() == null && (type.isHidden() || type.getTypeParameters().length > 0)) {
+            return Stream.of(UNKNOWN); // Such as a future or a function of the JDK.
+        }
+        return SHAPES.get(type).fields().stream().map(each -> read(each, value));
     }
 
     private static @Nullable Object read(Field field, Object owner) {
         try {
-            return field.trySetAccessible() ? field.get(owner) : null;
+            return field.trySetAccessible() ? field.get(owner) : UNKNOWN;
         } catch (IllegalAccessException closed) {
-            return null;
+            return UNKNOWN;
         }
     }
 
@@ -105,7 +116,7 @@ final class ReadStreams {
         }
         try {
             return Stream.concat(Stream.of(type.getDeclaredFields()), fields(type.getSuperclass()).stream())
-                    .filter(each -> !Modifier.isStatic(each.getModifiers()) && !each.isSynthetic())
+                    .filter(each -> !Modifier.isStatic(each.getModifiers()))
                     .filter(each -> !each.getType().isPrimitive())
                     .toList();
         } catch (LinkageError absentLibrary) {

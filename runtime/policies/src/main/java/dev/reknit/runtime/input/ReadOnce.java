@@ -5,8 +5,10 @@ import dev.reknit.runtime.client.RequestBodies;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.Reader;
+import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -56,7 +58,17 @@ public final class ReadOnce {
                 "java.sql.ResultSet",
                 "javax.xml.stream.XMLStreamReader",
                 "javax.xml.stream.XMLStreamWriter",
-                "javax.xml.stream.XMLEventWriter");
+                "javax.xml.stream.XMLEventWriter",
+                "com.fasterxml.jackson.core.JsonParser",
+                "com.fasterxml.jackson.core.JsonGenerator",
+                "tools.jackson.core.JsonParser",
+                "tools.jackson.core.JsonGenerator",
+                "io.netty.buffer.ByteBuf",
+                "io.netty.buffer.ByteBufHolder",
+                "okio.Source",
+                "okio.Sink",
+                "org.springframework.core.io.InputStreamResource",
+                "org.springframework.core.io.buffer.DataBuffer");
 
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -66,6 +78,47 @@ public final class ReadOnce {
                 found |= get(each);
             }
             return found;
+        }
+    }
+
+    /**
+     * The fields of a class that may lead to an input: the components of a record, and otherwise those that are
+     * declared as an input stream, a reader or a channel. Any other field may lead to a connection or a service.
+     */
+    private static final class Fields extends ClassValue<List<Field>> {
+        static final Fields OF = new Fields();
+
+        private static final List<Class<?>> INPUTS = List.of(InputStream.class, Reader.class, ReadableByteChannel.class);
+
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> found = new ArrayList<>(type.getSuperclass() == null ? List.of() : get(type.getSuperclass()));
+            try {
+                for (Field each : type.getDeclaredFields()) {
+                    if (!Modifier.isStatic(each.getModifiers())
+                            && (type.isRecord() || isAny(each.getType(), INPUTS))
+                            && each.trySetAccessible()) {
+                        found.add(each);
+                    }
+                }
+            } catch (LinkageError absentLibrary) {
+                // The fields of the class cannot be listed.
+            }
+            return found;
+        }
+
+        @Nullable
+        Object[] read(Object owner) {
+            List<Field> fields = get(owner.getClass());
+            @Nullable Object[] values = new Object[fields.size()];
+            try {
+                for (int i = 0; i < values.length; i++) {
+                    values[i] = fields.get(i).get(owner);
+                }
+            } catch (IllegalAccessException impossible) {
+                throw new AssertionError(impossible);
+            }
+            return values;
         }
     }
 
@@ -90,8 +143,8 @@ public final class ReadOnce {
     }
 
     /**
-     * Returns whether an attempt consumes an argument, the body of a request, or an element at any depth. Takes time
-     * in proportion to the number of elements, so it is only for calls that need another attempt.
+     * Returns whether an attempt consumes an argument, the body of a request, a field, or an element at any depth. Takes
+     * time in proportion to the number of elements, so it is only for calls that need another attempt.
      */
     static boolean isOrContainsReadOnce(Object argument) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -103,7 +156,8 @@ public final class ReadOnce {
                 if (isReadOnce(next) || (isHttp && RequestBodies.isOneShot(next))) {
                     return true;
                 }
-                for (Object each : isHttp ? new Object[] {RequestBodies.content(next)} : elements(next)) {
+                Object content = isHttp ? RequestBodies.content(next) : null;
+                for (Object each : content != null ? new Object[] {content} : elements(next)) {
                     if (each != null && !(each instanceof String || each instanceof Number) && seen.add(each)) {
                         pending.add(each);
                     }
@@ -115,7 +169,10 @@ public final class ReadOnce {
         return false;
     }
 
-    /** Opens only the JDK's containers, since another collection may load its elements from a database. */
+    /**
+     * Opens only the JDK's containers, since another collection may load its elements from a database. Of any other
+     * object it reads the {@link Fields}.
+     */
     private static @Nullable Object[] elements(Object value) {
         if (value instanceof Object[] array) {
             return array;
@@ -123,9 +180,10 @@ public final class ReadOnce {
         if (value instanceof Optional<?> optional) {
             return new Object[] {optional.orElse(null)};
         }
-        Object elements = value.getClass().getClassLoader() != null
-                ? null
-                : value instanceof Map<?, ?> map ? map.values() : value;
+        if (value.getClass().getClassLoader() != null) {
+            return Fields.OF.read(value);
+        }
+        Object elements = value instanceof Map<?, ?> map ? map.values() : value;
         return elements instanceof Collection<?> collection ? collection.toArray() : new Object[0];
     }
 

@@ -141,7 +141,11 @@ final class LockedLayer implements Layer {
             held.end();
             CompletableFuture<?> release = held.scheduledRelease();
             if (release != null && lost == null && run.failure() == null) {
-                return awaitRelease(held, release);
+                ReactiveResult<?> loop = policy.eventLoop();
+                if (loop == null || !loop.isPerishable(run.value())) {
+                    return awaitRelease(held, release, loop);
+                }
+                held.releaseNow(); // Blocks the loop, since the value cannot wait for a later turn.
             }
             lost = lost != null ? lost : held.lostBeforeRelease();
             if (lost != null) {
@@ -152,12 +156,8 @@ final class LockedLayer implements Layer {
     }
 
     /** Makes the value wait for the store, which may report that the lease was lost. */
-    private long awaitRelease(NamedLock.Request held, CompletableFuture<?> release) {
+    private long awaitRelease(NamedLock.Request held, CompletableFuture<?> release, @Nullable ReactiveResult<?> loop) {
         Object value = run.value();
-        ReactiveResult<?> loop = policy.eventLoop();
-        if (loop != null && value != null && loop.isPerishable(value)) {
-            throw policy.perishable(value.getClass());
-        }
         CompletableFuture<?> checked = release.thenApply(done -> unlessLost(held, value));
         run.succeed(loop == null ? checked : backOn(loop, checked));
         return AWAIT;

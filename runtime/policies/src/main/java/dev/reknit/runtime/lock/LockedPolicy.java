@@ -120,7 +120,7 @@ final class LockedPolicy implements Policy {
     }
 
     /** Returns the exception for a result that cannot wait for the release of the lock. */
-    IllegalArgumentException perishable(Class<?> type) {
+    private IllegalArgumentException perishable(Class<?> type) {
         return new IllegalArgumentException("Locked(\"" + locked.value() + "\") on " + method.site()
                 + ": the result, a "
                 + type.getName() + ", is or holds a ReadStream of Vert.x, which would lose its data while the lock is"

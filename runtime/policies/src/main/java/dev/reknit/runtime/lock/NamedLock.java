@@ -84,6 +84,8 @@ final class NamedLock {
         /** Completes when the scheduler has released the lease; null unless it is to do so. */
         private volatile @Nullable CompletableFuture<@Nullable Void> released;
 
+        private volatile @Nullable Runnable release;
+
         private Request(
                 long maxWaitNanos,
                 UnaryOperator<RuntimeException> wrapMisconfiguration,
@@ -97,6 +99,11 @@ final class NamedLock {
         @Nullable
         CompletableFuture<?> scheduledRelease() {
             return released;
+        }
+
+        /** Makes the release that was left to the scheduler on this thread. */
+        void releaseNow() {
+            Objects.requireNonNull(release).run();
         }
 
         /** Returns how much longer this request may wait. Time spent in calls to the store counts as waiting. */
@@ -355,6 +362,7 @@ final class NamedLock {
                 holder.lostBeforeRelease = lost != null ? lost : holder.lostBeforeRelease;
             }
         };
+        holder.release = release;
         holder.released = released;
         scheduledRelease = release;
         var unused = environment.scheduler().schedule(0, () -> {

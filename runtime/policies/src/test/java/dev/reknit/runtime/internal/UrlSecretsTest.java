@@ -17,6 +17,7 @@ class UrlSecretsTest {
         (http://api/a?token=S3), retrying                        | (http://api/a?token=***), retrying
         {"url":"http://api/a#access_token=S3","status":503}      | {"url":"http://api/a#access_token=***","status":503}
         to https://ann:S3@api/a, by bob@example.com              | to https://ann:***@api/a, by bob@example.com
+        to https://hooks.example.com:443/T1/S3S3S3S3S3S3S3S3/send | to https://hooks.example.com:443/T1/***/send
         to https://S3@api/a failed                               | to https://***@api/a failed
         no driver for jdbc:sqlserver://db;password=S3;x=1 found  | no driver for jdbc:sqlserver://db;password=***;x=1 found
         no driver for jdbc:oracle:thin:ann/S3@db:1521 found      | no driver for jdbc:oracle:thin:ann/***@db:1521 found

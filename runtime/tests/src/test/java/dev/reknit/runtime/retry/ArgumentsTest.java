@@ -11,12 +11,17 @@ import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The events and the cost of calls whose attempts consume their arguments. */
@@ -60,6 +65,43 @@ class ArgumentsTest {
 
         assertThat(events.only(Event.GaveUp.class).reason()).contains("argument 1");
         assertThat(events.all()).extracting(Event::eventCode).contains(RuntimeCode.FALLBACK_WITHHELD);
+    }
+
+    record Part(String name, Object content) {}
+
+    static class Upload {
+        InputStream body;
+        OutputStream log = OutputStream.nullOutputStream();
+    }
+
+    @Retry(maxRetries = 1, jitter = 0)
+    void upload(Object argument, AtomicInteger attempts) throws IOException {
+        attempts.incrementAndGet();
+        throw new IOException("reset");
+    }
+
+    private int attemptsWith(Object argument) {
+        AtomicInteger attempts = new AtomicInteger();
+        assertThatThrownBy(() -> upload(argument, attempts)).hasMessage("reset");
+        return attempts.get();
+    }
+
+    @Test
+    @ReknitTest
+    void streamWithinAnArgument_endsTheRetries() {
+        InputStream stream = InputStream.nullInputStream();
+        Upload upload = new Upload();
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://localhost/"));
+
+        assertThat(attemptsWith(upload)).isEqualTo(2);
+        assertThat(attemptsWith(new Part("a", List.of(upload)))).isEqualTo(2);
+        assertThat(attemptsWith(request.PUT(BodyPublishers.ofString("a")).build())).isEqualTo(2);
+
+        upload.body = stream;
+        assertThat(attemptsWith(upload)).isOne();
+        assertThat(attemptsWith(new Part("a", List.of(upload)))).isOne();
+        assertThat(attemptsWith(new Part("a", ByteBuffer.allocate(1)))).isOne();
+        assertThat(attemptsWith(request.PUT(BodyPublishers.ofInputStream(() -> stream)).build())).isOne();
     }
 
     @Test
