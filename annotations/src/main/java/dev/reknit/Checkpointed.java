@@ -56,8 +56,8 @@ import java.time.temporal.ChronoUnit;
  * }
  * }</pre>
  *
- * <p>Set {@link #recoverFinals()} in a new class, so that its final fields get their saved values, too. Only one live
- * object may have a given name and key. {@code docs/reference/durability.md} states the guarantees.
+ * <p>Final fields get their saved values too; see {@link #recoverFinals()}. Only one live object may have a given name
+ * and key. {@code docs/reference/durability.md} states the guarantees.
  */
 @Documented
 @Inherited
@@ -131,34 +131,45 @@ public @interface Checkpointed {
     Recover recover() default Recover.AUTO;
 
     /**
-     * On a class: whether each final field gets its saved value at recovery, unless the field is {@link Ephemeral}.
+     * On a class: declares that its final fields are data, except those that are {@link Ephemeral}.
+     *
+     * <p>Recovery gives each final field its saved value, with or without this attribute. That would be wrong for a
+     * setting or a service. So the build asks for this declaration, or for {@code @Ephemeral}, if a final field is set
+     * from a constructor argument other than the key, a system property, an environment variable or a static
+     * variable.
      *
      * <pre>{@code
      * @Checkpointed(recoverFinals = true)
      * class Invoice {
-     *     private final long number = NUMBERS.incrementAndGet();      // the saved number
-     *     @Ephemeral private final int fee = Settings.fee();          // today's fee
+     *     private final String customer;          // the saved customer
+     *     @Ephemeral private final int fee;       // today's fee
+     *
+     *     Invoice(String customer, int fee) { ... }
      * }
      * }</pre>
      *
-     * <p>A collection or another mutable object is filled with its saved contents, and the attribute applies to its
-     * final fields, too. The code decides the class, capacity and order of a collection. Only an object that cannot take
-     * the contents is replaced, with a warning. Lock objects and injected beans are not state, and lambdas and custom
-     * clocks are saved by name, so they stay as constructed.
-     *
-     * <p>By default, a final field keeps the value that the constructor has assigned, unless that value comes from a
-     * clock or a random source. A mutable object in it is still filled.
+     * <p>A collection or another mutable object is filled with its saved contents, and its final fields are recovered
+     * too. The code decides the class, capacity and order of a collection. Without this declaration, recovery is
+     * rejected if such an object cannot take the contents, or if filling it changes a singleton. Lock objects and
+     * injected beans are not state, and lambdas and custom clocks are saved by name, so they stay as constructed.
      */
     boolean recoverFinals() default false;
 
     /**
-     * On a class: whether a field that was added to any class of the state gets the value of its initializer, in the
-     * objects that were saved without it. By default, such a field is null, 0 or false, unless it is final.
+     * On a class: declares that no {@link AfterRecovery} method recognizes old objects by an unset field.
+     *
+     * <p>A field that was added to a class of the state gets the value of its initializer, in the objects that were
+     * saved without it. If that class or the durable class has an {@code @AfterRecovery} method, a non-final field is
+     * left to that method instead, and recovery is rejected if it stays null, 0 or false. With this declaration, the
+     * initializer runs first in those classes too.
      *
      * <pre>{@code
      * @Checkpointed(initializeAddedFields = true)
      * class Shop {
      *     private final List<Order> orders = new ArrayList<>();
+     *
+     *     @AfterRecovery
+     *     private void rebuildIndex() { ... }
      * }
      *
      * class Order {
@@ -167,8 +178,7 @@ public @interface Checkpointed {
      * }</pre>
      *
      * <p>Recovery commits the new values, so later starts and other processes see the same ones. An initializer that has
-     * a branch, or uses {@code this} or a parameter, does not run, and a warning names its field. The constructor of a
-     * replicated or {@link Redundant} object rejects this attribute, since each replica would compute its own values.
+     * a branch, or uses {@code this} or a parameter, cannot run.
      */
     boolean initializeAddedFields() default false;
 

@@ -260,8 +260,8 @@ class Constants {
     }
 }
 
-/** Without the attribute, the saved elements move to the constructed collection. */
-@Checkpointed
+/** The saved elements move to the constructed collection. */
+@Checkpointed(recoverFinals = true)
 class ConstructedKinds {
     private final Collection<Integer> list = Steps.release == 1 ? new ArrayList<>() : new TreeSet<>();
 

@@ -195,8 +195,7 @@ class Replayed {
     }
 }
 
-@Checkpointed // 1 2
-@Checkpointed(recoverFinals = true) // 3
+@Checkpointed(recoverFinals = true)
 class Ticket {
     private final long number = Steps.release * 100 + 1;
     private int uses;
@@ -209,7 +208,7 @@ class Ticket {
 
 @Checkpointed
 class Tariff {
-    @Ephemeral // 3
+    @Ephemeral
     private final int fee = Steps.release;
 
     private int uses;
@@ -220,8 +219,7 @@ class Tariff {
     }
 }
 
-@Checkpointed // 1 2
-@Checkpointed(recoverFinals = true) // 3
+@Checkpointed(recoverFinals = true)
 class Route {
     private final List<String> stops = List.of("stop " + Steps.release);
     private final List<String> unchanged = List.of("depot");
@@ -245,8 +243,7 @@ class Seats {
     }
 }
 
-@Checkpointed // 1 2
-@Checkpointed(recoverFinals = true) // 3
+@Checkpointed(recoverFinals = true)
 class Draft {
     private final List<Integer> versions = Steps.release == 1 ? new ArrayList<>() : null;
 

@@ -3,9 +3,8 @@ package com.acme;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Multimap;
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.state.Verification;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +24,7 @@ import java.util.stream.Stream;
 import org.joda.money.CurrencyUnit;
 import org.joda.money.Money;
 
-@Checkpointed
+@Checkpointed(recoverFinals = true)
 public class Shop extends Base {
     private final UUID reference = UUID.randomUUID();
     private final Instant created = Instant.now();
@@ -35,8 +34,8 @@ public class Shop extends Base {
     private final Header header = new Header(new Random().nextLong());
     private final String code = code();
     private final int seed;
-    private final int fee;
-    private final Money limit;
+    @Ephemeral private final int fee;
+    @Ephemeral private final Money limit;
     private final List<Book> books = new ArrayList<>();
 
     private Coupon coupon;
@@ -122,11 +121,7 @@ public class Shop extends Base {
     }
 
     public static void main(String[] arguments) {
-        Shop shop;
-        // The releases construct different fees on purpose, which a verified recovery would reject.
-        try (Environment.Binding off = Verification.enable(Environment.current(), Verification.Level.OFF)) {
-            shop = new Shop(1);
-        }
+        Shop shop = new Shop(1);
         boolean creates = arguments[0].equals("create");
         if (creates) {
             shop.create();

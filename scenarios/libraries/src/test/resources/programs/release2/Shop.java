@@ -1,9 +1,8 @@
 package com.acme;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.state.Verification;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.joda.money.CurrencyUnit;
 import org.joda.money.Money;
 
 /** Has dropped the coupons with their classes, and added final fields, a class and an enum constant. */
-@Checkpointed
+@Checkpointed(recoverFinals = true)
 public class Shop extends Base {
     private final UUID reference = UUID.randomUUID();
     private final Instant created = Instant.now();
@@ -24,8 +23,8 @@ public class Shop extends Base {
     private final Header header = new Header(new Random().nextLong());
     private final String code = code();
     private final int seed;
-    private final int fee;
-    private final Money limit;
+    @Ephemeral private final int fee;
+    @Ephemeral private final Money limit;
     private final List<Book> books = new ArrayList<>();
 
     private final List<Review> reviews = new ArrayList<>();
@@ -84,11 +83,7 @@ public class Shop extends Base {
     }
 
     public static void main(String[] arguments) {
-        Shop shop;
-        // The releases construct different fees on purpose, which a verified recovery would reject.
-        try (Environment.Binding off = Verification.enable(Environment.current(), Verification.Level.OFF)) {
-            shop = new Shop(2);
-        }
+        Shop shop = new Shop(2);
         if (arguments[0].equals("extend")) {
             shop.extend();
         }

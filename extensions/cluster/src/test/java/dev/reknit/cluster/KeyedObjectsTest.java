@@ -9,7 +9,6 @@ import dev.reknit.cluster.internal.raft.LogFiles;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.ByteArrayInputStream;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -281,22 +279,6 @@ class KeyedObjectsTest {
         Constructor<T> constructor = type.getConstructor(String.class, String.class);
         return b.in(() ->
                 Checkpoints.get(type, "invited", key -> assertDoesNotThrow(() -> constructor.newInstance(key, token))));
-    }
-
-    @Test
-    void finalFieldThatDiffersFromTheCluster_isReported() throws Exception {
-        List<Event> events = new CopyOnWriteArrayList<>();
-        b.environment().add(events::add);
-        Checkpoints.checkpoint(cluster.object("b")); // No call of another test is left to run with this rate.
-        Basket other = withPercent(b, 107, () -> b.make(Basket.class, "Cart$Rated", "rated"));
-        a.make(Basket.class, "Cart$Rated", "rated").write("x");
-
-        assertThat(other.total()).isZero();
-
-        a.in(() -> Checkpoints.remove(a.type("Cart$Rated"), "rated"));
-        assertThat(events)
-                .anyMatch(each -> each.eventCode() == StoreCode.RECOVERY_FINAL_FIELDS_DIFFER
-                        && each.toString().contains("Rated.rate"));
     }
 
     @Test

@@ -38,6 +38,11 @@ class RenamedObjectsTest {
                             .make(IntUnaryOperator.class, "CarelessTally", "ann")
                             .applyAsInt(1))
                     .hasStackTraceContaining("@FormerNames(\"sum\")");
+
+            // Nor one to which it would add a value of its own.
+            assertThatThrownBy(() -> updated.make(IntUnaryOperator.class, "StampedTally", "ann")
+                            .applyAsInt(1))
+                    .hasStackTraceContaining("StampedTally.created reads a clock");
         }
     }
 }

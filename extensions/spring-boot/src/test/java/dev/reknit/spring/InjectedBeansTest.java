@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -62,7 +63,7 @@ class InjectedBeansTest {
     }
 
     @Service
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     static class Component {
         private final Mailer mailer;
         private final List<Repository> repositories;
@@ -94,7 +95,7 @@ class InjectedBeansTest {
     }
 
     /** Nothing in the class shows which arguments are beans. */
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     static class Plain {
         private final Mailer bean;
         private final Mailer own;
@@ -116,8 +117,27 @@ class InjectedBeansTest {
         }
     }
 
+    /** Needs no declaration for its setting and its bean. */
+    @Service
+    @Checkpointed
+    static class Configured {
+        private final String host;
+        private final Mailer mailer;
+        private int count;
+
+        Configured(@Value("${mail}") String host, Mailer mailer) {
+            this.host = Objects.requireNonNull(host, "host");
+            this.mailer = Objects.requireNonNull(mailer, "mailer");
+        }
+
+        @Journaled
+        String order() {
+            return ++count + " " + host + " " + mailer.host;
+        }
+    }
+
     @EnableTransactionManagement
-    @Import({ReknitAutoConfiguration.class, Rows.class, Proxied.class, Component.class})
+    @Import({ReknitAutoConfiguration.class, Rows.class, Proxied.class, Component.class, Configured.class})
     static class Application {
         @Bean
         Clock clock() {
@@ -147,6 +167,8 @@ class InjectedBeansTest {
                     .run(context -> {
                         results.add(context.getBean(Component.class).order());
                         results.add(context.getBean(Plain.class).order());
+                        assertThat(context.getBean(Configured.class).order())
+                                .isEqualTo(results.size() / 2 + " " + host + " " + host);
                         assertThat(Rows.take(context.getBean(JdbcTemplate.class)))
                                 .isEqualTo(4);
                     });

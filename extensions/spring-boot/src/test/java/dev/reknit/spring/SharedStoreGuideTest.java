@@ -56,7 +56,7 @@ class SharedStoreGuideTest {
         }
     }
 
-    @Checkpointed(recoverFinals = true)
+    @Checkpointed
     static class Products {
         @Key
         private final String shop;
@@ -78,7 +78,7 @@ class SharedStoreGuideTest {
         }
     }
 
-    @Checkpointed(recoverFinals = true)
+    @Checkpointed
     static class Carts {
         @Key
         private final String shop;

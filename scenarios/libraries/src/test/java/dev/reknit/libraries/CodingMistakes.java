@@ -362,7 +362,7 @@ final class CodingMistakes {
                     of(
                             "Bound",
                             durable(CELLS + "Cell cell = new Cell(); transient Cell alias = cell;"),
-                            "WARNING|make the field final, or bind it in a method with @AfterRecovery that the constructor calls",
+                            "ERROR|make the field final, or bind it in a method with @AfterRecovery that the constructor calls",
                             "2",
                             durable(CELLS + "final Cell cell = new Cell(); transient Cell alias = cell;"),
                             durable(

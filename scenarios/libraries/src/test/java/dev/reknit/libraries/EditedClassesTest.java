@@ -74,7 +74,7 @@ class EditedClassesTest {
             class User {
                 [[|@Ephemeral]] String password;
                 [[|boolean visible = true; String note; Set<String> watchers = new HashSet<>(); int rank = 1;]]
-                [[|@AfterRecovery private void rank() { rank = 1; }]]
+                [[|@AfterRecovery private void rank() { rank = 1; visible = true; watchers = new HashSet<>(); }]]
             }
             @Checkpointed class Users {
                 User user = new User();
@@ -164,11 +164,8 @@ class EditedClassesTest {
         assertThat(output.subList(4, 7)).containsOnly("2");
         assertThat(output.get(7)).contains("Refused was not constructed", "Refused.failure");
         assertThat(output.get(8)).isEqualTo("2");
-        assertThat(output.get(9)).contains("a mutable com.acme.app.Id", "recoverFinals");
-        assertThat(second.log().lines().filter(each -> each.contains("RECOVERY_FIELDS_UNSET")))
-                .singleElement()
-                .asString()
-                .contains("fields=visible, watchers fix");
+        assertThat(output.get(9)).isEqualTo("1");
+        assertThat(second.log()).doesNotContain("RECOVERY_FIELDS_UNSET");
         first.options("-Dreknit.store.default.acceptLoss=com.acme.app.User.note");
         assertThat(first.runDespiteErrors(MAIN).get(2))
                 .as("the erased password")

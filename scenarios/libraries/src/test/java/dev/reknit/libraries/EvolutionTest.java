@@ -33,9 +33,9 @@ class EvolutionTest {
         assertThat(coupons).isEqualTo("A [B] [C, D] {E=1, G=3} {GOLD=F} [GOLD] H [I] J K [L] M");
 
         assertThat(second.run("Shop", "extend"))
-                .containsExactly(ids, "fee 2", "[book [new] 14 false, pen [] 14 true] 1 ARCHIVED");
+                .containsExactly(ids, "fee 2", "[book [new] 14 true, pen [] 14 true] 1 ARCHIVED");
         assertThat(first.run("Shop", "sell")).containsExactly(ids, coupons, "fee 1", "[book, pen, ink]");
         assertThat(second.run("Shop", "show"))
-                .containsExactly(ids, "fee 2", "[book [new] 14 false, pen [] 14 true, ink [] 14 false] 1 ARCHIVED");
+                .containsExactly(ids, "fee 2", "[book [new] 14 true, pen [] 14 true, ink [] 14 true] 1 ARCHIVED");
     }
 }

@@ -90,14 +90,13 @@ class ModuleChangesTest {
     @ParameterizedTest
     @EnumSource
     @SlowExcept(2)
-    void replacedFinalField_isReported_andRecoveredByTheAttribute(Program.Way way) throws Exception {
-        Project kept = numbered(way, false);
-        assertThat(kept.run(MAIN, "101")).containsExactly("101 1");
-        assertThatThrownBy(() -> kept.run(MAIN, "501")).hasMessageContainingAll("Header.number", "recoverFinals");
-        assertThat(numbered(way, true).run(MAIN, "501")).containsExactly("101 2");
+    void finalFieldOfAnotherModule_isRecovered(Program.Way way) throws Exception {
+        Project project = numbered(way);
+        assertThat(project.run(MAIN, "101")).containsExactly("101 1");
+        assertThat(project.run(MAIN, "501")).containsExactly("101 2");
     }
 
-    private Project numbered(Program.Way way, boolean recoverFinals) throws IOException {
+    private Project numbered(Program.Way way) throws IOException {
         return new Project(way, folder).module("""
                         package com.acme.domain;
                         public class Header {
@@ -107,7 +106,7 @@ class ModuleChangesTest {
                             public String revise() { return number + " " + ++revision; }
                         }""").module("""
                         package com.acme;
-                        @Checkpointed(recoverFinals = %s)
+                        @Checkpointed(recoverFinals = true)
                         public class Shop {
                             private final com.acme.domain.Header header;
                             Shop(String number) { header = new com.acme.domain.Header(number); }
@@ -116,7 +115,7 @@ class ModuleChangesTest {
                                 System.out.println(new Shop(arguments[0]).revise());
                                 Runtime.getRuntime().halt(0);
                             }
-                        }""".formatted(recoverFinals));
+                        }""");
     }
 
     private Project project(Program.Way way, String name, String modifier) throws IOException {

@@ -106,7 +106,8 @@ final class RedundancyMistakes {
                                             "@Redundant",
                                             "private final int rate; Data(int rate) { this.rate = rate; }"
                                                     + STEP.replace("n++", "n += rate"))
-                                    .replace("new Data()", "new Data(1)")))
+                                    .replace("new Data()", "new Data(1)")
+                                    .replace("@Checkpointed", "@Checkpointed(recoverFinals = true)")))
             .flatMap(List::stream)
             .toList();
 

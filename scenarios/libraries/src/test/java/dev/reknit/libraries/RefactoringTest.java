@@ -57,7 +57,7 @@ class RefactoringTest {
         run(third, 3);
         expect("saved", "[white, white]");
         expect("rebuilt", "[3, 3]");
-        expect("number", "101 3");
+        expect("number", "101 4");
         expect("shadowed", "[1/-1, 3/-3, 3/-3]");
         softly.assertAll();
     }
@@ -109,11 +109,11 @@ class RefactoringTest {
 
     private void expectAdvice() {
         expectFailure("narrowed", "StateRecoveryException", "Narrowed.code", "Give the field its former type");
-        expectFailure("number", "AssertionError", "Ticket.number", RECOVER_FINALS);
-        expectFailure("fee", "AssertionError", "Tariff.fee", "@Ephemeral");
-        expectFailure("list", "AssertionError", "value of Route.stops. ", RECOVER_FINALS);
-        expectFailure("array", "StateRecoveryException", RECOVER_FINALS);
-        expectFailure("null", "StateRecoveryException", RECOVER_FINALS);
+        expect("number", "101 2");
+        expect("fee", "2 2");
+        expect("list", "[stop 1] 2");
+        expect("null", "[1, 2]");
+        expectFailure("array", "StateRecoveryException", "Seats.taken", RECOVER_FINALS);
         expectFailure("saved", "AssertionError", "Table.pieces[0].owner is transient", "Remove transient");
         expectFailure("rebuilt", "AssertionError", "Index.words[0].length", "@AfterRecovery method of Word");
         expectFailure("dispensable", "AssertionError", "Turn.player", "@Ephemeral");
@@ -127,11 +127,11 @@ class RefactoringTest {
         expect("exchanged", "[[1, 2, 3]] [3, 2, 1] true true");
         expect("singletons", "3 [n1, n2, n3] 1");
         expect("constructedKinds", "[1, 2, 3, 7, 8, 9]");
-        expect("number", "101 2");
-        expect("fee", "3 2");
-        expect("list", "[stop 1] 2");
+        expect("number", "101 3");
+        expect("fee", "3 3");
+        expect("list", "[stop 1] 3");
         expect("array", "[2]");
-        expect("null", "[1, 3]");
+        expect("null", "[1, 2, 3]");
         expect("saved", "[white]");
         expect("rebuilt", "[3]");
         expect("dispensable", "1");

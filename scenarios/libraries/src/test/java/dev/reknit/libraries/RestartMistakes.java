@@ -129,7 +129,7 @@ final class RestartMistakes {
                             "Dropped",
                             FORM,
                             replace("size", "length"),
-                            "RECOVERY_FORM_FIELD_DROPPED|add @FormerNames before the object changes",
+                            "cannot be recovered|If the field was renamed, annotate it with @FormerNames",
                             "2",
                             replace("public int length", "@FormerNames(\"size\") public int length")),
                     upgrade(

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
@@ -81,18 +82,8 @@ class StartsTest {
         assumeTrue(PostgresServer.isExpected());
         try (PostgresServer server = new PostgresServer("fsync=off");
                 Connection connection = server.connect();
-                Statement statement = connection.createStatement();
-                FileSystem dump =
-                        FileSystems.newFileSystem(Path.of("src/test/resources/a7a41f09-starts-database.zip"))) {
-            statement.execute(Files.readString(dump.getPath("tables.sql")));
-            statement.execute("update public.reknit_lease set expires = 1 where expires between 1 and 9e12");
-            Files.write(
-                    folder.resolve("reknit.properties"),
-                    List.of(
-                            "reknit.store.default.type = jdbc",
-                            "reknit.store.default.url = " + server.url(),
-                            "reknit.store.default.name = " + name,
-                            "reknit.store.default.shared = " + shared));
+                Statement statement = connection.createStatement()) {
+            restore("a7a41f09-starts-database", server, folder, name, shared);
 
             upgrade(Way.BUILD, /* isInDatabase= */ true);
 
@@ -101,6 +92,24 @@ class StartsTest {
                 assertThat(new String(pieces.getBytes(1), ISO_8859_1)).doesNotContain(PASSWORD);
             }
         }
+    }
+
+    /** Restores the dump of a database, and lets the programs in a folder use one of its stores. */
+    static void restore(String fixture, PostgresServer server, Path folder, String name, String shared)
+            throws IOException, SQLException {
+        try (Connection connection = server.connect();
+                Statement statement = connection.createStatement();
+                FileSystem dump = FileSystems.newFileSystem(Path.of("src/test/resources", fixture + ".zip"))) {
+            statement.execute(Files.readString(dump.getPath("tables.sql")));
+            statement.execute("update public.reknit_lease set expires = 1 where expires between 1 and 9e12");
+        }
+        Files.write(
+                folder.resolve("reknit.properties"),
+                List.of(
+                        "reknit.store.default.type = jdbc",
+                        "reknit.store.default.url = " + server.url(),
+                        "reknit.store.default.name = " + name,
+                        "reknit.store.default.shared = " + shared));
     }
 
     private void upgrade(Way way, boolean isInDatabase) throws Exception {

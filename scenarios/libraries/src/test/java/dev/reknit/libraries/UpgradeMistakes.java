@@ -21,8 +21,6 @@ final class UpgradeMistakes {
     private static final String SUBCLASSES =
             "final Data data = new %s(); Object show() { return data.show(); } void step() { data.step(); } @Checkpointed(name = \"Self\") static class Data { "
                     + STEP + "} static class First extends Data { } %s static class Second extends Data { }";
-    private static final String FEE =
-            "%s int n; Object show() { return fee + \" \" + n; } @Journaled void step() { n++; }";
     private static final String BOUNDED =
             "%s Object show() { return queue.size(); } @Journaled void step() { queue.offer(1); queue.offer(2); }";
     private static final String BOXED = "%s limit; int n; Object show() { return n; } @Journaled void step() { n++; }";
@@ -44,8 +42,6 @@ final class UpgradeMistakes {
             "final int[] counts = new int[%s]; Object show() { return counts[0]; } @Journaled void step() { counts[0]++; }";
     private static final String COUNTERS =
             "%s Object show() { return counts.get(0); } @Journaled void step() { counts.incrementAndGet(0); }";
-    private static final String ABSENT =
-            "final List<Integer> all = %s; Object show() { return all.size(); } @Journaled void step() { all.add(1); }";
     private static final String REPLACED =
             "static class Cell { int n; } static class Other extends Cell { } final Cell cell = new %s(); Object show() { return cell.n; } @Journaled void step() { cell.n++; }";
     private static final String FLAT =
@@ -67,24 +63,10 @@ final class UpgradeMistakes {
     /** The mistakes that recovery throws or logs. */
     static final List<Mistake> OF_RECOVERY = Stream.of(
                     afterUpgrade(
-                            "Fee",
-                            durable(FEE.formatted("final int fee = Integer.parseInt(\"1\");")),
-                            durable(FEE.formatted("final int fee = Integer.parseInt(\"5\");")),
-                            "RECOVERY_FINAL_FIELDS_DIFFER|Self.fee|recoverFinals = true",
-                            "1 2",
-                            durable(RECOVER_FINALS, FEE.formatted("final int fee = Integer.parseInt(\"5\");"))),
-                    afterUpgrade(
-                            "Setting",
-                            durable(FEE.formatted("final int fee = Integer.parseInt(\"1\");")),
-                            durable(FEE.formatted("final int fee = Integer.parseInt(\"5\");")),
-                            "RECOVERY_FINAL_FIELDS_DIFFER|Self.fee|@Ephemeral",
-                            "5 2",
-                            durable(FEE.formatted("@Ephemeral final int fee = Integer.parseInt(\"5\");"))),
-                    afterUpgrade(
                             "Bounded",
                             durable(BOUNDED.formatted("final Queue<Integer> queue = new LinkedBlockingQueue<>(4);")),
                             durable(BOUNDED.formatted("final Queue<Integer> queue = new LinkedBlockingQueue<>(1);")),
-                            "LinkedBlockingQueue with the capacity 1|Raise the capacity|not final",
+                            "cannot take the saved data|like the saved object|recoverFinals = true",
                             "4",
                             durable(BOUNDED.formatted("final Queue<Integer> queue = new LinkedBlockingQueue<>(5);")),
                             durable(BOUNDED.formatted("Queue<Integer> queue = new LinkedBlockingQueue<>(1);"))),
@@ -154,29 +136,22 @@ final class UpgradeMistakes {
                             "Sized",
                             durable(SIZED.formatted("1")),
                             durable(SIZED.formatted("2")),
-                            "Create it with that length in the constructor",
+                            "cannot take the saved data|like the saved object|recoverFinals = true",
                             "2",
                             durable(SIZED.formatted("1"))),
                     afterUpgrade(
                             "Counters",
                             durable(COUNTERS.formatted("final AtomicIntegerArray counts = new AtomicIntegerArray(1);")),
                             durable(COUNTERS.formatted("final AtomicIntegerArray counts = new AtomicIntegerArray(2);")),
-                            "with that length in the constructor, or make the field not final",
+                            "cannot take the saved data|like the saved object|recoverFinals = true",
                             "2",
                             durable(COUNTERS.formatted("final AtomicIntegerArray counts = new AtomicIntegerArray(1);")),
                             durable(COUNTERS.formatted("AtomicIntegerArray counts = new AtomicIntegerArray(2);"))),
                     afterUpgrade(
-                            "Absent",
-                            durable(ABSENT.formatted("new ArrayList<>()")),
-                            durable(ABSENT.formatted("null")),
-                            "Let the constructor set it",
-                            "2",
-                            durable(ABSENT.formatted("new ArrayList<>()"))),
-                    afterUpgrade(
                             "Replaced",
                             durable(REPLACED.formatted("Cell")),
                             durable(REPLACED.formatted("Other")),
-                            "Create that type in the constructor|recoverFinals",
+                            "cannot take the saved data|like the saved object|recoverFinals = true",
                             "2",
                             durable(REPLACED.formatted("Cell")),
                             durable(RECOVER_FINALS, REPLACED.formatted("Other") + DISCARDS)),
@@ -197,7 +172,7 @@ final class UpgradeMistakes {
                             "Aliased",
                             durable(ALIASED.formatted("a")),
                             durable(ALIASED.formatted("new Cell()")),
-                            "Let the constructor set both to the same",
+                            "cannot take the saved data|like the saved object|recoverFinals = true",
                             "2",
                             durable(ALIASED.formatted("a")),
                             durable(RECOVER_FINALS, ALIASED.formatted("new Cell()") + DISCARDS)),
@@ -205,7 +180,7 @@ final class UpgradeMistakes {
                             "Fixed",
                             durable(FIXED.formatted("final List<Cell> cells = List.of(new Cell());")),
                             durable(FIXED.formatted("final List<Cell> cells = List.of(new Cell(), new Cell());")),
-                            "Make the field not final",
+                            "cannot take the saved data|like the saved object|recoverFinals = true",
                             "2",
                             durable(FIXED.formatted("List<Cell> cells = List.of(new Cell(), new Cell());")),
                             durable(
@@ -247,6 +222,20 @@ final class UpgradeMistakes {
                             "2",
                             durable(
                                     "@FormerNames(\"n\") int m; Object show() { return m; } @Journaled void step() { m++; }")),
+                    afterUpgrade(
+                            "Keyed",
+                            durable(STEP),
+                            durable(STEP + "@Key final String id = \"a\";"),
+                            "has gained a @Key|Undo that change|acceptLoss",
+                            "2",
+                            durable(STEP)),
+                    afterUpgrade(
+                            "Unkeyed",
+                            durable(STEP + "@Key final String id = \"a\";"),
+                            durable(STEP + "final String id = \"a\";"),
+                            "has lost its @Key|Undo that change|acceptLoss",
+                            "2",
+                            durable(STEP + "@Key final String id = \"a\";")),
                     afterUpgrade(
                             "Colliding",
                             durable(COLLIDING.formatted("")),

@@ -294,8 +294,9 @@ final class UsageMistakes {
                     mistake(
                             "CommonList",
                             REPLICAS.formatted(
-                                    "private final List<Integer> seen; Data(List<Integer> all) { seen = all; }",
-                                    "new ArrayList<>()"),
+                                            "private final List<Integer> seen; Data(List<Integer> all) { seen = all; }",
+                                            "new ArrayList<>()")
+                                    .replace("@Checkpointed", "@Checkpointed(recoverFinals = true)"),
                             "Copy the argument in the constructor, or mark the field @Ephemeral",
                             "2",
                             replace("seen = all", "seen = new ArrayList<>(all)"),

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckTest {
     private static final String CARTS = """
             class Base { }
-            class Line extends Base { int [[qty|count]] = 1; [[|int rank = 1; String note;]] }
+            class Line extends Base { int [[qty|count]] = one(); [[|int rank = one(); String note;]] int one() { return 1; } }
             @Checkpointed class Cart {
                 @Key final String id;
                 final List<Line> lines = new ArrayList<>();
@@ -203,13 +203,13 @@ class CheckTest {
                     }|
                     Main() {
                         for (Runnable each : List.<Runnable>of(
-                                Narrow::new, Typed::new, Renamed::new, Later::new, Lost::new, Abe::new, Unique::new)) {
+                                Narrow::new, Typed::new, Renamed::new, Later::new, Lost::new, Abe::new, Unique::new,
+                                Keyed::new, Boxed::new)) {
                             try { each.run(); throw new AssertionError(); } catch (StateRecoveryException expected) { }
                         }
-                        String found = List.of(new Young().n, new Keyed().n,
-                                new Frozen().n, new Sorted().n, new Ranked().n, new Boxed().box.n(),
+                        String found = List.of(new Young().n, new Frozen().n, new Sorted().n, new Ranked().n,
                                 new Owner().part.limit).toString();
-                        if (!found.equals("[1, 0, 1, {a=1}, [b, a], [], 5]")) {
+                        if (!found.equals("[1, 2, {a=1}, [b, a], 5]")) {
                             throw new AssertionError(found);
                         }
                     }]]
@@ -223,6 +223,7 @@ class CheckTest {
         assertThat(result.failures())
                 .as(result.text)
                 .containsExactly(
+                        "rejected:Boxed",
                         "rejected:Narrow",
                         "rejected:Prior",
                         "rejected:Typed",
@@ -231,9 +232,7 @@ class CheckTest {
                         "rejected:fixed",
                         "unclaimed:Gone",
                         "unclaimed:Keyed",
-                        "unclaimed:Moved",
-                        "unread:Box",
-                        "unread:Frozen.n");
+                        "unclaimed:Moved");
         result.is(1, "15 objects checked", "@FormerNames(\"Gone\")", "unchecked:Ranked.n");
         next.run(Map.of("folder", store.toString()));
     }

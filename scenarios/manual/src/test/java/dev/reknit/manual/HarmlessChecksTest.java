@@ -15,7 +15,7 @@ class HarmlessChecksTest {
             record User(int id) { }
             class Cache<V> {
                 final Map<String, V> all = new HashMap<>();
-                [[|int limit = 10;]]
+                [[|int limit; Cache() { this(10); } Cache(int limit) { this.limit = limit; }]]
                 @SuppressWarnings("unchecked") void miss(String key) { all.put(key, (V) Boolean.FALSE); }
             }
             @Checkpointed class Users {

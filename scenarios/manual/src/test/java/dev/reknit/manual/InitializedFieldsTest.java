@@ -1,7 +1,6 @@
 package dev.reknit.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.store.DiskFolder;
@@ -22,9 +21,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * With {@code @Checkpointed(initializeAddedFields = true)}, recovery runs the initializers of fields that a stored
- * object lacks, and saves their values. In the source, {@code [[a|b]]} is {@code a} in the first version, and {@code b}
- * in the second.
+ * Recovery runs the initializers of fields that a stored object lacks, and saves their values. In the source, {@code
+ * [[a|b]]} is {@code a} in the first version, and {@code b} in the second.
  */
 @Tag("integration")
 class InitializedFieldsTest {
@@ -32,12 +30,12 @@ class InitializedFieldsTest {
             class Base { [[|int rank = 3;]] }
             class Order extends Base {
                 int cents = 5;
-                [[|Map<String, String> labels = new HashMap<>(); UUID id = UUID.randomUUID(); int twice = 2 * cents;
+                [[|Map<String, String> labels = new HashMap<>(); UUID id = UUID.randomUUID();
                 Set<Integer> sorted = new TreeSet<>((a, b) -> b - a);
                 Order() { }
                 Order(Map<String, String> labels) { this.labels = labels; }]]
             }
-            @Checkpointed[[|(initializeAddedFields = true)]] class Shop {
+            @Checkpointed class Shop {
                 @Key final String name;
                 Order last;
                 [[|UUID id = UUID.randomUUID();]]
@@ -51,12 +49,14 @@ class InitializedFieldsTest {
                 static void label() { get().edit(); }
                 static Object byGetter() { return get().lastId(); }
                 static Object byQuery() { return get().ids(); }
-                static Object show() { Order o = get().last; return o.labels + " " + o.sorted + " " + o.rank + " " + o.twice; }]]
+                static Object show() { Order o = get().last; return o.labels + " " + o.sorted + " " + o.rank; }]]
             }
-            @Checkpointed(initializeAddedFields = true) @Redundant(replicas = 2) class Twice {
-                private int count;
-                @Journaled void add() { count++; }
-                static void create() { new Twice(); }
+            @Checkpointed @Redundant(replicas = 3, strategy = Strategy.VOTE) class Voting {
+                private Order last;
+                @Journaled void place() { last = new Order(); }
+                static void add() { new Voting().place(); }
+                [[|@Journaled String id() { return "" + last.id; }
+                static Object vote() { return new Voting().id(); }]]
             }
             """;
 
@@ -73,21 +73,15 @@ class InitializedFieldsTest {
     }
 
     @Test
-    void initializers_runOnce_andOnlyWithTheSetting(@TempDir Path store, @TempDir Path crashed) throws Exception {
+    void initializers_runOnce(@TempDir Path store, @TempDir Path crashed) throws Exception {
         try (RunningBuild old = new RunningBuild(first, store)) {
             old.call("Shop", "add");
         }
-        try (RunningBuild without =
-                new RunningBuild(RunningBuild.version(folder, SHOP.replace("= true)]]", "= false)]]"), 2), store)) {
-            assertThat(check(without, store))
-                    .contains("FAIL  unset:Order.labels", "initializeAddedFields = true", "make the field final");
-            assertThat(without.call("Shop", "show")).isEqualTo("null null 0 0");
-        }
         Object ids;
         try (RunningBuild next = new RunningBuild(second, store)) {
-            assertThat(RunningBuild.failures(check(next, store))).containsExactly("unset:Order.twice");
-            assertThat(next.call("Shop", "show")).isEqualTo("{} [] 3 0");
-            assertThat(next.codes).contains("RECOVERY_FIELDS_UNSET");
+            assertThat(RunningBuild.failures(check(next, store))).isEmpty();
+            assertThat(next.call("Shop", "show")).isEqualTo("{} [] 3");
+            assertThat(next.codes).doesNotContain("RECOVERY_FIELDS_UNSET");
             ids = next.call("Shop", "byQuery");
             try (Folder from = RecoveryCheck.pin(store);
                     Folder to = DiskFolder.open(crashed)) {
@@ -99,9 +93,23 @@ class InitializedFieldsTest {
             next.call("Shop", "label");
         }
         try (RunningBuild next = new RunningBuild(second, crashed)) {
-            assertThat(next.call("Shop", "show")).isEqualTo("{k=v} [2, 1] 3 0");
-            assertThatThrownBy(() -> next.call("Twice", "create")).hasMessageContaining("remove initializeAddedFields");
+            assertThat(next.call("Shop", "show")).isEqualTo("{k=v} [2, 1] 3");
         }
+    }
+
+    @Test
+    void votingReplicas_getTheSameRandomValue(@TempDir Path store) throws Exception {
+        try (RunningBuild old = new RunningBuild(first, store)) {
+            old.call("Voting", "add");
+        }
+        Set<Object> ids = new HashSet<>();
+        for (int start = 0; start < 2; start++) {
+            try (RunningBuild next = new RunningBuild(second, store)) {
+                ids.add(next.call("Voting", "vote"));
+                assertThat(next.codes).noneMatch(each -> each.contains("DISSENT"));
+            }
+        }
+        assertThat(ids).singleElement().isNotEqualTo("null");
     }
 
     private static String check(RunningBuild build, Path store) throws ClassNotFoundException {

@@ -32,7 +32,7 @@ class InitializedReferencesTest {
                 int visits;
                 [[|Wallet wallet = new Wallet(UUID.randomUUID().toString(), 100);]]
             }
-            @Checkpointed[[|(initializeAddedFields = true)]] class Account {
+            @Checkpointed class Account {
                 @Key final String name;
                 Profile profile;
                 Account(String name) { this.name = name; }

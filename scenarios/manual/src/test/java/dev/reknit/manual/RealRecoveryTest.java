@@ -130,14 +130,7 @@ class RealRecoveryTest {
 
         assertThat(RunningBuild.failures(report))
                 .as(report)
-                .containsExactly(
-                        "rejected:Counts",
-                        "rejected:Keys",
-                        "rejected:Names",
-                        "rejected:Wrapped",
-                        "unread:Fixed.fee",
-                        "unread:Fixed.n",
-                        "unset:Tally.n");
+                .containsExactly("rejected:Counts", "rejected:Names", "unset:Tally.n");
         assertThat(files(saved)).containsExactlyEntriesOf(before);
     }
 

@@ -117,6 +117,10 @@ class RefactoringsTest {
             assertThat(report).as(context).containsAnyOf("FAIL  unread:", "FAIL  unset:");
             return;
         }
+        if (after.codes.toString().contains("The added field")) {
+            assertThat(report).as(context).contains("FAIL  unset:");
+            return;
+        }
         if (after.codes.toString().contains("is new to store")) {
             assertThat(report).as(context).contains("FAIL  unclaimed:");
             return;

@@ -23,7 +23,7 @@ final class GivenValues extends MethodVisitor {
 
     @Override
     public void visitVarInsn(int opcode, int local) {
-        given = opcode == Opcodes.ALOAD && local > 0 && local < locals;
+        given = opcode <= Opcodes.ALOAD && local > 0 && local < locals;
         super.visitVarInsn(opcode, local);
     }
 

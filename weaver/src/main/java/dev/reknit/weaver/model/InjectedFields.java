@@ -1,22 +1,38 @@
 package dev.reknit.weaver.model;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the fields of a durable class into which a container injects <i>beans</i>, the objects that it manages, and
  * treats them as {@code @Ephemeral}. A field that the class also assigns elsewhere is state, and so are the JDK's data
  * types. A <i>service</i> is a type that is never data, such as a {@code DataSource}, wherever its object comes from.
+ * A <i>setting</i> is a final field with an immutable value from a {@code @Value} parameter, and is not state either.
  */
 public final class InjectedFields {
     static final String VALUE = "Lorg/springframework/beans/factory/annotation/Value;";
 
     private static final String EPHEMERAL = "Ldev/reknit/Ephemeral;";
+    private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
+
+    /** The descriptor prefixes of the immutable types that a setting may have, besides the primitive ones. */
+    private static final List<String> VALUES = List.of(
+            "Ljava/lang/String;",
+            "Ljava/lang/Boolean;",
+            "Ljava/lang/Integer;",
+            "Ljava/lang/Long;",
+            "Ljava/lang/Double;",
+            "Ljava/math/",
+            "Ljava/time/",
+            "Ljava/net/URI;",
+            "Ljava/nio/file/Path;");
 
     /**
      * The annotation that lets the Spring Boot starter verify that an injected field holds a bean. If the starter is
@@ -65,7 +81,7 @@ public final class InjectedFields {
      * was woven with.
      */
     static boolean mayOccurIn(ClassModel type) {
-        return type.annotation("Ldev/reknit/Checkpointed;").isPresent() && !type.isWoven();
+        return type.annotation(CHECKPOINTED).isPresent() && !type.isWoven();
     }
 
     /**
@@ -82,10 +98,53 @@ public final class InjectedFields {
             }
         }
         for (FieldModel each : type.fields()) {
-            if (isInjected(each, withBodies) && !configuredTypes.contains(each.descriptor())) {
+            if (configuredTypes.contains(each.descriptor())
+                    ? isSetting(each, withBodies, configured)
+                    : isInjected(each, withBodies)) {
                 each.annotations().add(IMPLIED);
             }
         }
+    }
+
+    /** Returns whether a field is a setting. It is not if the class declares that its final fields are data. */
+    private static boolean isSetting(FieldModel field, ClassModel type, List<Parameter> configured) {
+        boolean isData = type.annotation(CHECKPOINTED)
+                .filter(each -> Boolean.TRUE.equals(each.values().get("recoverFinals")))
+                .isPresent();
+        if (isData
+                || !field.isFinal()
+                || !isValue(field)
+                || !field.role().isSaved()
+                || hasAny(field.annotations(), List.of(Marks.PACKAGE))) {
+            return false;
+        }
+        for (MethodModel method : type.methods()) {
+            for (MethodModel.FieldWrite write : method.writes()) {
+                if (write.field().equals(field.name())
+                        && !(write.isGiven() && areConfigured(method, field, configured))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether all parameters of a constructor that have the type of a field have {@code @Value}. */
+    private static boolean areConfigured(MethodModel method, FieldModel field, List<Parameter> configured) {
+        Type type = Type.getType(field.descriptor());
+        long withValue = configured.stream()
+                .filter(each -> each.method().descriptor().equals(method.descriptor())
+                        && each.method().name().equals(method.name())
+                        && each.index() < method.parameters().length
+                        && method.parameters()[each.index()].equals(type))
+                .count();
+        return withValue > 0 && withValue == Collections.frequency(List.of(method.parameters()), type);
+    }
+
+    /** Returns whether a field has an immutable type that is common for settings. */
+    public static boolean isValue(FieldModel field) {
+        return field.descriptor().length() == 1
+                || (startsWithAny(field.descriptor(), VALUES) && !startsWithAny(field.descriptor(), SERVICES));
     }
 
     /**
@@ -177,6 +236,12 @@ public final class InjectedFields {
         return hasAny(field.annotations(), INJECTION_ANNOTATIONS);
     }
 
+    /** Returns whether a container calls a constructor of a class with injected arguments. */
+    public static boolean hasInjectedConstructor(ClassModel type) {
+        return type.methods().stream()
+                .anyMatch(each -> each.name().equals("<init>") && hasAny(each.annotations(), INJECTION_ANNOTATIONS));
+    }
+
     /** Returns whether Spring creates the objects of a class. */
     public static boolean isComponent(ClassModel type) {
         return hasAny(type.annotations(), COMPONENTS);
@@ -193,7 +258,7 @@ public final class InjectedFields {
         FieldModel field = type.field(name).orElse(null);
         if (into != null && field != null && field.annotation(EPHEMERAL).orElse(null) == IMPLIED) {
             into.visitAnnotation(EPHEMERAL, true).visitEnd();
-            if (!startsWithAny(field.descriptor(), SERVICES)) {
+            if (!startsWithAny(field.descriptor(), SERVICES) && !isValue(field)) {
                 into.visitAnnotation(ASSUMED_BEAN, true).visitEnd();
             }
         }

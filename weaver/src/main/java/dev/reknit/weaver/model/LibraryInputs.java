@@ -35,6 +35,13 @@ public final class LibraryInputs {
             "java/util/random/RandomGenerator",
             "java/security/SecureRandom");
 
+    private static final Set<String> PROPERTY_READERS = Set.of(
+            "java/lang/System.getProperty",
+            "java/lang/System.getProperties",
+            "java/lang/Boolean.getBoolean",
+            "java/lang/Integer.getInteger",
+            "java/lang/Long.getLong");
+
     /** Any use of Kotlin's default random generator reads this field. */
     private static final Use KOTLIN_DEFAULT_RANDOM =
             new Use(true, "kotlin/random/Random", "Default", "Lkotlin/random/Random$Default;");
@@ -80,6 +87,11 @@ public final class LibraryInputs {
     /** Like {@link #of}, for a direct use of the JDK. */
     public static Optional<String> ofPlatform(Use use) {
         return isOfTime(use) ? Optional.of(TIME) : Optional.of(RANDOM_SOURCE).filter(any -> isRandom(use));
+    }
+
+    /** Returns whether a method reads system properties. */
+    public static boolean isProperty(String owner, String method) {
+        return PROPERTY_READERS.contains(owner + "." + method);
     }
 
     /** Whether a call is exempt. Joda-Time methods that take a time read the clock only if that argument is null. */

@@ -2,6 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.state.fields.PackageRule;
+import dev.reknit.weaver.check.state.GivenFields;
 import dev.reknit.weaver.check.state.Initializer;
 import dev.reknit.weaver.check.state.TransientInitializers;
 import dev.reknit.weaver.check.state.TransientInitializers.SavedInitializers;
@@ -9,6 +10,7 @@ import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
@@ -16,6 +18,7 @@ import dev.reknit.weaver.rewrite.Encoded;
 import dev.reknit.weaver.rewrite.Limits;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -66,7 +69,6 @@ final class SavedMembers {
      */
     void write(Set<String> namedFields, UnaryOperator<MethodVisitor> creations) {
         writeShape();
-        listGeneratedFinals();
         writeInitializers(namedFields, creations);
         writeFlags();
         if (saved.hasRecoveryConstructor()) {
@@ -76,17 +78,6 @@ final class SavedMembers {
         writeSave(Names.SAVE, /* finals= */ false);
         writeLoad();
         writeRefill();
-    }
-
-    /**
-     * Lists the final fields that a constructor sets from a clock or a random source, such as ids. Recovery assigns
-     * their saved values instead of keeping the constructor's.
-     */
-    private void listGeneratedFinals() {
-        Set<String> generated = GeneratedFields.of(type, saved, index);
-        if (!generated.isEmpty()) {
-            addConstant(Marks.PREFIX + "generated", "Ljava/lang/String;", String.join(",", generated));
-        }
     }
 
     /** Adds the constants that tell the runtime facts about the class. */
@@ -163,8 +154,11 @@ final class SavedMembers {
      */
     private void writeInitializers(Set<String> namedFields, UnaryOperator<MethodVisitor> creations) {
         SavedInitializers initializers = TransientInitializers.ofSavedWithDefaults(type, index);
-        listInitialized(initializers.definite());
+        listVarying(initializers.defaults());
         boolean fillsAddedFields = !isDurable();
+        if (fillsAddedFields) {
+            listInitialized(initializers.definite());
+        }
         for (FieldModel each : saved.fields()) {
             Initializer definite = initializers.definite().get(each.name());
             if (definite != null && (namedFields.contains(each.name()) || (fillsAddedFields && each.isFinal()))) {
@@ -199,14 +193,19 @@ final class SavedMembers {
 
     /**
      * Lists the fields to which a constructor gives a value of its own, other than null, 0 or false. Recovery can then
-     * report such a field if the stored data lacks it.
+     * report such a field if the stored data lacks it. A second list omits those that depend on an argument; recovery
+     * must not leave the remaining ones unset.
      */
     private void listInitialized(Map<String, Initializer> initializers) {
         Set<String> names = new TreeSet<>();
         for (MethodModel method : type.methods()) {
             for (MethodModel.FieldWrite each : method.writes()) {
                 Initializer known = initializers.get(each.field());
-                boolean storesArgument = each.isGiven();
+                // A primitive is listed even so, since its 0 or false looks like a value, and a null does not.
+                boolean storesArgument = each.isGiven()
+                        && type.field(each.field())
+                                .filter(field -> field.descriptor().length() > 1)
+                                .isPresent();
                 if (method.name().equals("<init>")
                         && !each.isStatic()
                         && !storesArgument
@@ -215,8 +214,24 @@ final class SavedMembers {
                 }
             }
         }
-        if (!names.isEmpty() && !isDurable()) {
-            addConstant(Marks.PREFIX + "initialized", "Ljava/lang/String;", String.join(",", names));
+        addNames("initialized", names);
+        if (!names.isEmpty()) {
+            names.removeAll(GivenFields.of(type, index).all());
+            addNames("computed", names);
+        }
+    }
+
+    /** Lists the fields whose initializers may yield another value in each process. A cluster cannot add them. */
+    private void listVarying(Map<String, Initializer> initializers) {
+        CodeUses uses = new CodeUses(index);
+        Set<String> names = new TreeSet<>(initializers.keySet());
+        names.removeIf(each -> !Objects.requireNonNull(initializers.get(each)).mayVary(type, index, uses));
+        addNames("varying", names);
+    }
+
+    private void addNames(String constant, Set<String> names) {
+        if (!names.isEmpty()) {
+            addConstant(Marks.PREFIX + constant, "Ljava/lang/String;", String.join(",", names));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.reknit.cluster.woven;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
@@ -17,7 +18,9 @@ public class Billing implements Bills {
     @Key
     private final String name;
 
+    @Ephemeral
     final int fee;
+
     private final Map<Long, Line> lines = new HashMap<>();
     private final List<String> ballast = new ArrayList<>();
     private long billed;

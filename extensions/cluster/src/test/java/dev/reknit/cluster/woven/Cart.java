@@ -96,10 +96,9 @@ public class Cart implements Basket {
 
     /** Starts with a value that differs for each object. */
     @Replicated
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     public static class Guest extends Cart {
-        @SuppressWarnings("FieldCanBeFinal") // A final field would not be loaded.
-        private String token;
+        private final String token;
 
         public Guest(String user) {
             this(user, UUID.randomUUID().toString());
@@ -138,22 +137,6 @@ public class Cart implements Basket {
         @Override
         public String text() {
             return number + " " + codes;
-        }
-    }
-
-    /** Has a final field that can differ between members. */
-    @Replicated
-    @Checkpointed
-    public static class Rated extends Cart {
-        private final int rate = percent;
-
-        public Rated(String user) {
-            super(user);
-        }
-
-        @Override
-        public String text() {
-            return rate + " %";
         }
     }
 }

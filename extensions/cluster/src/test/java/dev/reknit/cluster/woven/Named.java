@@ -16,7 +16,7 @@ public class Named {
     }
 
     /** A durable class with inherited state. */
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     public static class Heir extends Named {
         /** Creates the object with the given key. */
         public Heir(String name) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Pass all records first, oldest first, then read the roots. {@link ObjectLoader} creates the objects. Not thread-safe.
  *
  * <p>Recovery calls {@link #record} for each record, and {@link #fill} for the durable object. Queries such as {@link
- * #differingFinalFields} then say what could not be restored. Finally, {@link #know} passes the stored numbers to the
+ * #unknownFields} then say what could not be restored. Finally, {@link #know} passes the stored numbers to the
  * object's table. Only if it returns true may {@link #resumeEdits} follow, and the next save be incremental.
  *
  * @hidden Internal; not part of the API.
@@ -99,30 +99,6 @@ public final class GraphDecoding {
      */
     public Map<String, @Nullable Object> readFields(Object live, long number) {
         return loader.readFields(live, number);
-    }
-
-    /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
-    public List<String> differingFinalFields() {
-        List<String> differing = loader.finals().differing();
-        return differing.isEmpty() ? List.of() : differing.stream().distinct().toList();
-    }
-
-    /** Returns the final fields, as {@code Class.field}, whose mutable object {@link #fill} could not fill in place. */
-    public List<String> replacedFinalFields() {
-        return loader.finals().discarded();
-    }
-
-    /**
-     * Returns the classes of the mutable saved objects that were skipped, because their final field now holds an object
-     * of another class.
-     */
-    public List<String> skippedClasses() {
-        return loader.finals().skipped();
-    }
-
-    /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has changed. */
-    public List<String> overwrittenStatics() {
-        return loader.finals().overwrittenStatics();
     }
 
     /** Returns the saved fields, as {@code Class.field}, that match no field of the current classes. */

@@ -116,8 +116,8 @@ public record StateHash(long value, Map<String, Integer> classes) {
         }
 
         /**
-         * Returns a hash of the immutable values that are reachable from an object's final fields. Loading keeps the
-         * constructor's values in those fields, so states that differ in these values can never be made equal. Call
+         * Returns a hash of the immutable values that are reachable from an object's final fields. A member of the last
+         * release may keep the constructor's values in those fields, so a load cannot make such states equal. Call
          * {@link #build} first.
          */
         public long finalValues(long root) {

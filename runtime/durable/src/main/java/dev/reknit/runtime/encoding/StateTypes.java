@@ -601,6 +601,11 @@ public final class StateTypes {
                         .anyMatch(each -> each.getName().equals(name));
     }
 
+    /** Returns the durable class; null for values outside a durable object, such as those of a workflow. */
+    public @Nullable Class<?> durableClass() {
+        return root;
+    }
+
     /** Returns whether the durable class sets {@link Checkpointed#initializeAddedFields}. */
     public boolean initializesAddedFields() {
         Checkpointed declared = root == null ? null : root.getAnnotation(Checkpointed.class);

@@ -104,7 +104,7 @@ public enum RuntimeCode implements Condition {
             WARN,
             "fields were not saved, and stay unset because their initializers do not run",
             "class fields",
-            "set @Checkpointed(initializeAddedFields = true), or make the fields not final and set them in an @AfterRecovery method; for an unwoven class, set state for its module in the plugin or the agent"),
+            "make the fields not final and set them in an @AfterRecovery method; for an unwoven class, set state for its module in the plugin or the agent"),
     RECOVERY_ORDER_CHANGED(
             "recovery",
             WARN,

@@ -124,11 +124,6 @@ public enum StoreCode implements Condition {
             "recovery dropped entries with equal keys, as acceptLoss allows",
             "object collections",
             "remove the name from acceptLoss once the objects have been saved again"),
-    RECOVERY_FINAL_FIELDS_DIFFER(
-            WARN,
-            "final fields keep constructor values instead of saved values",
-            "object fields",
-            "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral to drop those values"),
     RECOVERY_FINAL_OBJECT_REPLACED(
             WARN,
             "final object replaced, its views and listeners are stale",

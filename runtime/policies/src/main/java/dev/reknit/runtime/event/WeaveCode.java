@@ -26,7 +26,6 @@ public enum WeaveCode implements Condition {
     WRITE_INHERITED("inherited method changes state undetected"),
     WRITE_BY_REFLECTION("durable class writes fields by reflection"),
     STATE_MAY_HOLD_LAMBDA("state may hold a lambda, which cannot be saved"),
-    STATE_BINDING_LOST("recovery replaces an object that the constructor has bound"),
     STATE_ARGUMENT_OVERWRITTEN("recovery overwrites a constructor argument"),
     STATE_CONSTANT_COPIED("constant is recovered as a copy"),
     STATE_CONSTANT_UNEQUAL("constant is recovered as a copy that does not equal it"),

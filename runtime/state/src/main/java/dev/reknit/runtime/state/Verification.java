@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.codecs.Libraries;
@@ -151,7 +150,6 @@ public final class Verification {
             ToLongFunction<Object> numbers,
             Set<Field> unset,
             Function<List<Object>, Decoded> stored) {
-        Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
         CopyComparison.Difference found;
         UndoLog paused = UndoLog.pause();
         try {
@@ -160,8 +158,7 @@ public final class Verification {
             found = CopyComparison.ofRestart(
                     live,
                     new DeepCopy(root, decoded.fields, each -> decoded.numbers.getOrDefault(each, 0L)),
-                    new LostTransients(live, unset),
-                    declared == null || !declared.recoverFinals());
+                    new LostTransients(live, unset));
         } finally {
             UndoLog.resume(paused);
         }
@@ -203,16 +200,6 @@ public final class Verification {
     public static BooleanSupplier watch(Object object) {
         DeepCopy before = copy(object);
         return () -> CopyComparison.of(copy(object), before, /* inPlace= */ false) != null;
-    }
-
-    /** Creates the error for a recovery after which final fields, named as {@code Class.field}, lack their values. */
-    public static AssertionError finalsReplaced(Object object, List<String> fields) {
-        return failure(
-                "the recovery of " + object,
-                fields.get(0),
-                "the constructor has replaced the saved value of " + String.join(", ", fields)
-                        + ". Set @Checkpointed(recoverFinals = true), or mark the field @Ephemeral if it is not state",
-                null);
     }
 
     // ---- rollbacks

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A durable object with a map of any kind and arbitrary keys. */
-@Checkpointed(name = "shelf", keep = 1)
+@Checkpointed(name = "shelf", keep = 1, recoverFinals = true)
 public class Shelf implements Cloneable {
     @Key
     private final String name;

@@ -10,6 +10,7 @@ import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.MethodModel.Effect;
 import java.util.List;
@@ -93,8 +94,12 @@ public final class ReplicatedCheck implements Check {
         });
     }
 
+    /** A final value is a setting instead. Members whose settings differ still agree on the outcome of each call. */
     private static boolean isService(FieldModel field) {
-        return !field.isStatic() && !State.has(field) && !LOGGERS.contains(field.descriptor());
+        return !field.isStatic()
+                && !State.has(field)
+                && !LOGGERS.contains(field.descriptor())
+                && !(field.isFinal() && InjectedFields.isValue(field));
     }
 
     private static void checkUnjournaled(Subject subject, MethodModel method, Problems problems) {

@@ -41,13 +41,6 @@ final class StaticInputs {
     private static final Pattern PER_THREAD_HELPERS =
             Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
 
-    private static final Set<String> PROPERTY_READERS = Set.of(
-            "java/lang/System.getProperty",
-            "java/lang/System.getProperties",
-            "java/lang/Boolean.getBoolean",
-            "java/lang/Integer.getInteger",
-            "java/lang/Long.getLong");
-
     private final Subject at;
     private final Problems problems;
     private final CodeUses code;
@@ -96,7 +89,7 @@ final class StaticInputs {
             rejectGenerator(generator, method);
         } else if (use.isField() && isChangingStatic(use)) {
             warnOfStaticField(use);
-        } else if (PROPERTY_READERS.contains(use.owner() + "." + use.name())) {
+        } else if (LibraryInputs.isProperty(use.owner(), use.name())) {
             warnOfProperty(method.owner());
         } else if (isLibrary.test(use.owner())) {
             LibraryInputs.of(at.index(), code, use).ifPresent(input -> warnOfLibrary(use, input));

@@ -1,6 +1,5 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.CodeUses;
@@ -19,7 +18,7 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of a constructor that retains the initial value of a non-final state field, as in a listener
+ * Rejects a constructor that retains the initial value of a non-final state field, as in a listener
  * {@code history::add} or a view in a transient field. Recovery replaces that value with the saved object, so the
  * listener or view keeps using an object that is no longer saved. The check follows values on the operand stack, in
  * straight-line code: any instruction that it does not model clears the simulated stack.
@@ -67,8 +66,7 @@ final class BoundFields extends MethodVisitor {
                 at.type().name(),
                 member -> member.startsWith("<init>") ? new BoundFields(at, bound) : null);
         for (String each : bound) {
-            problems.warning(
-                    WeaveCode.STATE_BINDING_LOST,
+            problems.error(
                     at,
                     "has a constructor that binds something to the object in " + each
                             + ", which recovery replaces, so writes to the original are lost; make the field"

@@ -5,16 +5,27 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.InjectedFields;
+import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Warns of a constructor argument that a durable object keeps as state. The argument may be a service, or shared with
- * other objects, yet recovery overwrites it with the saved contents, or replaces it with a copy.
+ * Checks the constructor arguments that a durable object keeps as state. Recovery overwrites them, which is right for
+ * data, but not for a setting or a service. For a final field, the class has to declare which it is.
  */
 final class GivenObjects {
-    private static final String KEY = "Ldev/reknit/Key;";
+    /** The types that stay as constructed, or are filled whatever their arguments are. */
+    private static final Set<String> UNAMBIGUOUS_TYPES = Set.of(
+            "Ldev/reknit/runtime/durable/Outbox;",
+            "Ljava/util/Comparator;",
+            "Ljava/time/Clock;",
+            "Ljava/time/InstantSource;");
 
     private final Subject at;
     private final Problems problems;
@@ -25,9 +36,20 @@ final class GivenObjects {
     }
 
     void check() {
+        boolean isRecord = (at.type().access() & Opcodes.ACC_RECORD) != 0; // It has another error.
+        List<String> undeclared = isRecord || at.annotation().flag("recoverFinals") ? List.of() : ambiguousFinals();
+        if (!undeclared.isEmpty()) {
+            problems.error(
+                    at,
+                    "sets the final field " + String.join(", ", undeclared)
+                            + " from a constructor argument, a property or a static variable, and recovery would replace that value by"
+                            + " the saved one; mark a setting or a service @Ephemeral, and declare that the others"
+                            + " are data with @Checkpointed(recoverFinals = true)");
+        }
         for (FieldModel each : at.type().fields()) {
             if (State.has(each)
-                    && each.annotation(KEY).isEmpty()
+                    && each.annotation(Marks.KEY).isEmpty()
+                    && !undeclared.contains(each.name())
                     && isGiven(at.type(), each)
                     && mayChange(at, Type.getType(each.descriptor()), each.isFinal())) {
                 problems.warning(
@@ -39,6 +61,56 @@ final class GivenObjects {
                                 + " constructor if it is state");
             }
         }
+    }
+
+    /** Returns the final fields that may be settings or services. A durable superclass is checked by itself. */
+    private List<String> ambiguousFinals() {
+        List<String> names = new ArrayList<>();
+        for (ClassModel level : at.index().withSuperclasses(at.type())) {
+            if (RawClassFile.isPlatform(level.name())
+                    || (!level.name().equals(at.type().name()) && isDurable(at, level))) {
+                continue;
+            }
+            GivenFields given = GivenFields.of(level, at.index());
+            for (FieldModel each : level.fields()) {
+                if (given.all().contains(each.name())
+                        && !given.containers().contains(each.name())
+                        && isAmbiguous(level, each)) {
+                    names.add(each.name());
+                }
+            }
+        }
+        return names;
+    }
+
+    private boolean isAmbiguous(ClassModel level, FieldModel field) {
+        if (!field.isFinal()
+                || !State.has(field)
+                || !State.isData(field)
+                || UNAMBIGUOUS_TYPES.contains(field.descriptor())) {
+            return false;
+        }
+        Type type = Type.getType(field.descriptor());
+        ClassModel held = type.getSort() == Type.OBJECT
+                ? at.index().find(type.getInternalName()).orElse(null)
+                : null;
+        return held == null
+                || !(isDurable(at, held)
+                        || at.index().ephemerals().includes(held.name())
+                        || InjectedFields.isComponent(held)
+                        || (mayBeInjected(level) && mayChange(at, type, true)));
+    }
+
+    /** Returns whether a container may supply the arguments of a class. Only the runtime knows which are beans. */
+    private boolean mayBeInjected(ClassModel level) {
+        return InjectedFields.hasInjectedConstructor(level)
+                || at.index()
+                        .find("org/springframework/beans/factory/BeanFactory")
+                        .isPresent();
+    }
+
+    private static boolean isDurable(Subject at, ClassModel type) {
+        return DurableCheck.isDurable(new Subject(type, null, null, at.annotation(), at.index()));
     }
 
     /** Returns whether a constructor assigns one of its arguments to a field. */
@@ -64,7 +136,7 @@ final class GivenObjects {
                 || !found.permitted().isEmpty()
                 || "java/lang/Record".equals(found.superName())
                 || (found.access() & Opcodes.ACC_ENUM) != 0
-                || DurableCheck.isDurable(new Subject(found, null, null, at.annotation(), at.index()))) {
+                || isDurable(at, found)) {
             return false;
         }
         return !isInFinalField

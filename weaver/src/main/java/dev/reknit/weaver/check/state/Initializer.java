@@ -1,5 +1,11 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.LibraryInputs;
+import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -37,6 +43,24 @@ public record Initializer(List<Instruction> code) {
                 && code.get(code.size() - 2).operand() instanceof Member call
                 && (call.owner().equals("java/time/Clock") || call.owner().equals("java/time/InstantSource"))
                 && (call.name().equals("offset") || call.name().startsWith("tick"));
+    }
+
+    /**
+     * Returns whether the expression, or application code that it calls, reads a clock, a random source, a setting or
+     * an atomic counter.
+     */
+    public boolean mayVary(ClassModel type, ClassIndex index, CodeUses uses) {
+        List<Use> all = new ArrayList<>();
+        for (Instruction each : code) {
+            if (each.operand() instanceof Member used && each.opcode() != Opcodes.PUTFIELD) {
+                all.add(new Use(each.opcode() < Opcodes.PUTFIELD, used.owner(), used.name(), used.descriptor()));
+            }
+        }
+        return GivenFields.withReached(all, type, index, uses).stream()
+                .anyMatch(each -> GivenFields.isSetting(each, index)
+                        || LibraryInputs.ofPlatform(each).isPresent()
+                        || (each.owner().startsWith("java/util/concurrent/atomic/")
+                                && !each.name().equals("<init>")));
     }
 
     /** Returns whether the value comes from a factory of the JDK that belongs to the type of the field. */

@@ -9,6 +9,7 @@ import dev.reknit.Key;
 import dev.reknit.Recover;
 import java.io.FileInputStream;
 import java.net.Socket;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -437,7 +438,7 @@ final class DurableCases {
         private String host = "";
     }
 
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     @Expect("warning: @Checkpointed: keeps in mailer a constructor argument, which recovery overwrites"
             + " with the saved state; mark the field @Ephemeral if it is a service, or create the object"
             + " in the constructor if it is state")
@@ -462,6 +463,66 @@ final class DurableCases {
         }
     }
 
+    static class Held {
+        private final String owner;
+
+        Held(String owner) {
+            this.owner = owner;
+        }
+    }
+
+    @Checkpointed
+    @Expect(
+            "error: @Checkpointed: sets the final field fee, timeout, rules, mailer, url, limit, owner from a constructor"
+                    + " argument, a property or a static variable, and recovery would replace that value by the saved one; mark a"
+                    + " setting or a service @Ephemeral, and declare that the others are data with"
+                    + " @Checkpointed(recoverFinals = true)")
+    static class WithSettings extends Held {
+        private static int configuredLimit;
+        private static long next;
+
+        @Key
+        private final String id;
+
+        private final int fee;
+        private final Duration timeout;
+        private final List<String> rules;
+        private final Mailer mailer;
+        private final String url = System.getProperty("url");
+        private final int limit = limit();
+
+        // None of these needs a declaration.
+        private final String label;
+        private final List<String> lines;
+        private final int[] counts;
+        private final long number = ++next;
+        private final UUID token = UUID.randomUUID();
+
+        @Ephemeral
+        private final int marked;
+
+        WithSettings(String id, int fee, long seconds, List<String> rules, Mailer mailer) {
+            super(id);
+            if (fee < 0) {
+                throw new IllegalArgumentException("fee " + fee);
+            }
+            this.id = id;
+            this.label = "shop " + id;
+            this.fee = fee;
+            long millis = 1000 * seconds;
+            this.timeout = Duration.ofMillis(millis);
+            this.rules = List.copyOf(rules);
+            this.mailer = mailer;
+            this.lines = new ArrayList<>(rules);
+            this.counts = new int[fee];
+            this.marked = fee;
+        }
+
+        private static int limit() {
+            return configuredLimit;
+        }
+    }
+
     abstract static class Abstract {
         @Key
         private final String name = "";
@@ -469,16 +530,16 @@ final class DurableCases {
 
     @Checkpointed
     @Expect({
-        "warning: @Checkpointed: has a constructor that binds something to the object in viewed,"
+        "error: @Checkpointed: has a constructor that binds something to the object in viewed,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
                 + " bind it in a method with @AfterRecovery that the constructor calls, too",
-        "warning: @Checkpointed: has a constructor that binds something to the object in wrapped,"
+        "error: @Checkpointed: has a constructor that binds something to the object in wrapped,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
                 + " bind it in a method with @AfterRecovery that the constructor calls, too",
-        "warning: @Checkpointed: has a constructor that binds something to the object in heard,"
+        "error: @Checkpointed: has a constructor that binds something to the object in heard,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
                 + " bind it in a method with @AfterRecovery that the constructor calls, too",
-        "warning: @Checkpointed: has a constructor that binds something to the object in counted,"
+        "error: @Checkpointed: has a constructor that binds something to the object in counted,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
                 + " bind it in a method with @AfterRecovery that the constructor calls, too"
     })

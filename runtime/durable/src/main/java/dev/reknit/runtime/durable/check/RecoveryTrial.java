@@ -230,7 +230,7 @@ public final class RecoveryTrial {
             if (each.durable.context().isReady() && type.store().equals(storeName)) {
                 Set<Difference> found = new LinkedHashSet<>(0);
                 if (each.state != null) {
-                    new ReadDifferences(each.state.loader(), found::add).reportRecovery(type.type(), type.name());
+                    new ReadDifferences(each.state.loader(), found::add).reportRecovery(type.name());
                 }
                 results.putIfAbsent(each.durable.identity(), found);
             }

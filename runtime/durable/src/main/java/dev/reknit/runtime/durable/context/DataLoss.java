@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.read.ReadDifferences;
@@ -35,7 +36,31 @@ public final class DataLoss {
      * @throws StateReadException if a loss is not accepted
      */
     public void check(ObjectLoader loader, @Nullable Throwable failure) {
-        List<Difference> rejected = rejections(loader);
+        reject(rejections(loader), failure);
+    }
+
+    /**
+     * Calls the {@link dev.reknit.AfterRecovery} methods of a durable object, and checks that no added field of its
+     * state then lacks the value of its initializer.
+     *
+     * @param loader has filled the object; null if only calls were stored
+     * @throws StateReadException if a method throws, or if a field is unset and that is not accepted
+     */
+    public void settle(Object self, @Nullable ObjectLoader loader) {
+        try {
+            Settling.recovered(self);
+        } catch (StateReadException failure) {
+            reject(unsetFields(loader), failure); // An unset field may be the cause.
+            throw failure;
+        }
+        reject(unsetFields(loader), /* failure= */ null);
+    }
+
+    private List<Difference> unsetFields(@Nullable ObjectLoader loader) {
+        return loader == null ? List.of() : unaccepted(ReadDifferences.unsetFields(loader));
+    }
+
+    private static void reject(List<Difference> rejected, @Nullable Throwable failure) {
         if (!rejected.isEmpty()) {
             String other = failure instanceof StateReadException ? failure.getMessage() + ' ' : "";
             throw new StateReadException(
@@ -45,7 +70,10 @@ public final class DataLoss {
 
     /** Returns the losses that are not accepted, each with its remedies. */
     public List<Difference> rejections(ObjectLoader loader) {
-        List<Difference> losses = ReadDifferences.losses(loader, type.name());
+        return unaccepted(ReadDifferences.losses(loader, type.name()));
+    }
+
+    private List<Difference> unaccepted(List<Difference> losses) {
         return losses.isEmpty()
                 ? losses
                 : losses.stream()

@@ -331,16 +331,23 @@ public final class StoreIndex implements StoredClasses {
     }
 
     @Override
-    public @Nullable Descriptor describe(String name) {
+    public @Nullable Identity sample(String name) {
         Identity singleton = new Identity(name, null);
-        List<Identity> sample = mayHaveState(singleton)
-                ? List.of(singleton)
-                : after(singleton, 1, each -> each.name().equals(name));
-        if (sample.isEmpty()) {
+        return mayHaveState(singleton)
+                ? singleton
+                : after(singleton, 1, each -> each.name().equals(name)).stream()
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    @Override
+    public @Nullable Descriptor describe(String name) {
+        Identity sample = sample(name);
+        if (sample == null) {
             return null;
         }
         try (PackLeases.Lease lease = leases.acquire()) {
-            return RootDescriptor.read(name, source(sample.get(0), lease.packs()), store);
+            return RootDescriptor.read(name, source(sample, lease.packs()), store);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 public interface StoredClasses {
     /** Returns the names of the classes that have saved objects. */
     Set<String> names();
+
+    /** Returns one object with a stored name, preferably that without a key; null if there is none. */
+    @Nullable
+    Identity sample(String name);
 
     /**
      * Reads one object with a stored name, and returns the description of its class. If the object cannot be read, the

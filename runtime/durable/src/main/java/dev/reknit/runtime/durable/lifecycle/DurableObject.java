@@ -10,7 +10,6 @@ import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.ObjectLog;
@@ -109,12 +108,7 @@ public final class DurableObject {
             }
             Recovery recovery = new Recovery(calls, self);
             // A rollback of the caller must not undo the recovery.
-            UndoLog.apart(() -> {
-                recovery.run();
-                if (recovery.foundAny()) {
-                    Settling.recovered(self); // Runs the @AfterRecovery methods.
-                }
-            });
+            UndoLog.apart(recovery::run);
             // The parts that this traversal reads must not count as handed out to the application.
             unsaved().watchList().suspend(() -> {
                 unsaved().startTracking(self);

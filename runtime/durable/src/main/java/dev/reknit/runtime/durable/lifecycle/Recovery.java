@@ -17,6 +17,7 @@ import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.read.ConstructedObjects;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -26,11 +27,11 @@ import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
-import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,6 +117,9 @@ public final class Recovery implements ReplayListener {
     /** Whether {@link #run} has replayed commands or cluster calls. */
     private boolean replayed;
 
+    /** Whether added fields of the state or of replayed arguments have got values that the store lacks. */
+    private boolean hasInitializedFields;
+
     /** The total for progress events. */
     private long recordsToReplay;
 
@@ -133,7 +137,7 @@ public final class Recovery implements ReplayListener {
     // ---- entry points
 
     /**
-     * Recovers the object.
+     * Recovers the object, and calls its {@link dev.reknit.AfterRecovery} methods.
      *
      * @throws StateRecoveryException if its state cannot be restored
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
@@ -149,6 +153,9 @@ public final class Recovery implements ReplayListener {
             // If nothing was restored, the state is still the constructor's, and awaits its first save.
             if (!isFilled && result.entries() == 0) {
                 callJournal.unsaved().baseline().constructed();
+            }
+            if (foundAny) {
+                loss.settle(self, isFilled ? Objects.requireNonNull(decoding).loader() : null);
             }
             reportDone(loadedFile, result, environment.clock().nanoTime() - start);
         } catch (ReplayException | StateReadException e) {
@@ -235,10 +242,9 @@ public final class Recovery implements ReplayListener {
         return replayed;
     }
 
-    /** Returns whether added fields may have got values that have to be saved, also in replayed arguments. */
+    /** Returns whether added fields have got values that have to be saved, also in replayed arguments. */
     boolean hasInitializedFields() {
-        return (decoding != null && decoding.loader().hasInitializedFields)
-                || (replayed && object.types().initializesAddedFields());
+        return hasInitializedFields;
     }
 
     // ---- loading the saved state
@@ -409,41 +415,35 @@ public final class Recovery implements ReplayListener {
     /** Reports or rejects the saved data that does not fit the current classes. */
     private void checkAgainstClasses(GraphDecoding decoding) {
         reportUnknownFields(decoding.unknownFields());
-        checkFinalFields(decoding.differingFinalFields());
-        for (String saved : decoding.skippedClasses()) {
-            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "the one that held a " + saved);
+        ConstructedObjects finals = decoding.loader().finals();
+        for (Field each : finals.discarded()) {
+            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, each);
         }
-        for (String field : decoding.replacedFinalFields()) {
-            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, field);
+        List<Field> statics = finals.overwrittenStatics();
+        if (!statics.isEmpty() && !finals.areDeclaredData()) {
+            throw new StateReadException(
+                    "The saved state overwrites the object in the static field "
+                            + ConstructedObjects.names(statics)
+                            + ", which a final field refers to. Mark that final field"
+                            + " @Ephemeral if the object is a service. If it is data, set @Checkpointed(recoverFinals = true).");
         }
-        for (String field : decoding.overwrittenStatics()) {
-            reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field);
+        for (Field each : statics) {
+            reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, each);
         }
     }
 
     /** Rejects a read that has left stored data behind, and reports the dropped entries if the user accepts that. */
     private void checkLosses(ObjectLoader loader) {
         loss.check(loader, /* failure= */ null);
+        hasInitializedFields |= loader.hasInitializedFields;
         if (!loader.collapsed.isEmpty()) {
             store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", loader.collapsed));
         }
     }
 
-    private void checkFinalFields(List<String> fields) {
-        if (fields.isEmpty()) {
-            return;
-        }
-        if (Verification.isOn()) {
-            throw Verification.finalsReplaced(object, fields);
-        }
-        if (store.isFirst(fields)) {
-            store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, object, String.join(", ", fields));
-        }
-    }
-
-    private void reportOnce(StoreCode code, String field) {
+    private void reportOnce(StoreCode code, Field field) {
         if (store.isFirst(List.of(code, field))) {
-            store.report(code, object, field);
+            store.report(code, object, ConstructedObjects.names(List.of(field)));
         }
     }
 
@@ -510,6 +510,7 @@ public final class Recovery implements ReplayListener {
 
     @Override
     public void diverged(long position, String method) {
+        checkFinalValues(method);
         environment.publish(new RecoveryEvent.Diverged(object.toString(), store.toString(), position, method));
         if (object.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StateRecoveryException(
@@ -519,6 +520,23 @@ public final class Recovery implements ReplayListener {
                             + " the method reads besides its arguments and the object's state, and restart. If the"
                             + " classes were changed, start the former version once and shut it down cleanly. Or"
                             + " accept the new behaviour with @Checkpointed(onDivergence = OnDivergence.LOG)",
+                    null);
+        }
+    }
+
+    /**
+     * Rejects a divergence that the saved values of final fields may have caused. Earlier releases left such a field as
+     * constructed, so the original call may have read a newer value than the stored one.
+     */
+    private void checkFinalValues(String method) {
+        ConstructedObjects finals = decoding == null ? null : decoding.loader().finals();
+        List<Field> changed = finals == null || finals.areDeclaredData() ? List.of() : finals.changed();
+        if (!changed.isEmpty()) {
+            throw new StateRecoveryException(
+                    object + " in store " + store + " is not recovered, since " + method + " diverged from the"
+                            + " original call, which may have read the constructor's value of the final field "
+                            + ConstructedObjects.names(changed) + " instead of the saved one. Mark the field"
+                            + " @Ephemeral if it is a setting. If it is data, set @Checkpointed(recoverFinals = true)",
                     null);
         }
     }

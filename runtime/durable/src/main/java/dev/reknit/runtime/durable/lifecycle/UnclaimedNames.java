@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Checkpointed;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.StoredClasses;
@@ -47,7 +48,8 @@ public final class UnclaimedNames {
     /**
      * Checks a class before an object of it is recovered.
      *
-     * @throws StateRecoveryException if the class is new to the store, and may have been renamed or moved
+     * @throws StateRecoveryException if the class is new to the store and may have been renamed or moved, or
+     *     if it has gained or lost its key
      */
     public void claim(DurableClass type) {
         if (claimed.contains(type.name())) {
@@ -65,8 +67,30 @@ public final class UnclaimedNames {
                 }
             }
         }
+        if (names.contains(type.name())) {
+            checkKey(type);
+        }
         claimed.addAll(type.formerNames());
         claimed.add(type.name());
+    }
+
+    /** Rejects a class that has gained or lost its key, and so would not find its stored objects. */
+    private void checkKey(DurableClass type) {
+        Identity sample = contents.sample(type.name());
+        boolean hasKey = type.key() != null;
+        if (sample == null || (sample.key() != null) == hasKey) {
+            return;
+        }
+        Descriptor stored = contents.describe(type.name());
+        DataLoss loss = new DataLoss(type, environment);
+        // Another class may share the stored name.
+        if (stored != null && stored.name().equals(type.type().getName()) && !loss.isAccepted(type.name())) {
+            throw new StateRecoveryException(
+                    type.name() + " has " + (hasKey ? "gained a" : "lost its") + " @Key, so it would not find the"
+                            + " stored " + sample + " in store " + store + ". Undo that change, and copy the data to"
+                            + " a new class. " + loss.howToAccept(type.name()),
+                    null);
+        }
     }
 
     /** Only the stored state knows the class of a custom name. */

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
@@ -82,9 +81,6 @@ public final class Durables {
         // A stand-in, the temporary instance that replays a replicated object's calls, joins no store.
         if (!isDetached && !StandIn.takes(self, type)) {
             hazards.check(type.type(), homes.isReplicated(type));
-            if (homes.isReplicated(type)) {
-                checkReplicable(type);
-            }
             admit(new NewObject(self, type, type.identityOf(self)));
         }
     }
@@ -96,7 +92,6 @@ public final class Durables {
                     + " keeps a replica on each machine already; remove @Redundant from the class");
         }
         hazards.check(type.type(), /* replicated= */ false);
-        checkReplicable(type);
         Object primary = replicas.primary().self();
         admit(new NewObject(primary, type, type.identityOf(primary), /* byContainer= */ false, replicas::begin));
     }
@@ -114,7 +109,6 @@ public final class Durables {
         boolean replicated = homes.isReplicated(type);
         if (replicated) {
             hazards.check(type.type(), /* replicated= */ true);
-            checkReplicable(type);
         }
         if (identity != null) { // Null if the key is null.
             ObjectHome home = homes.of(type);
@@ -170,14 +164,6 @@ public final class Durables {
             observing.accept(durable);
         }
         return durable;
-    }
-
-    private static void checkReplicable(DurableClass type) {
-        if (type.type().getAnnotation(Checkpointed.class).initializeAddedFields()) {
-            throw new IllegalStateException(
-                    type.type().getName()
-                            + " has replicas, each of which would run the initializers of added fields by itself; remove initializeAddedFields from @Checkpointed, and set such fields in a journaled method");
-        }
     }
 
     private static String whyNotReplicated(@Nullable Identity identity) {

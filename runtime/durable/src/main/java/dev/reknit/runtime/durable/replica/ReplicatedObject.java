@@ -9,10 +9,11 @@ import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateOwners;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.read.ConstructedObjects;
+import dev.reknit.runtime.encoding.types.AddedFields;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.Journal;
@@ -27,6 +28,7 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.SharedStore.Member;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
@@ -124,7 +126,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     // ---- about the last saved or loaded state
 
     private volatile int stateBytes;
-    private boolean finalFieldsDiffer;
 
     private ReplicatedObject(
             Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
@@ -503,7 +504,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             image.records().forEach(decoding::record);
             ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
             fill(decoding, image);
-            checkFinalFields(decoding);
+            decoding.loader().finals().discarded().forEach(this::reportReplaced);
             stateBytes = state.length;
             // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
             parts.keeper().retire();
@@ -518,49 +519,29 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         allowChanges(); // Methods with @AfterRecovery may write.
         try {
             decoding.fill(self, image.root());
-            new DataLoss(type, environment).check(decoding.loader(), /* failure= */ null);
-            Settling.recovered(self);
+            DataLoss loss = new DataLoss(type, environment);
+            loss.check(decoding.loader(), /* failure= */ null);
+            decoding.loader().stored().classes().forEach(each -> AddedFields.checkAlikeOnReplicas(each, types));
+            loss.settle(self, decoding.loader());
         } finally {
             rejectChanges();
         }
     }
 
-    /** Reports the final fields that differ from the loaded state, or whose objects were replaced. */
-    private void checkFinalFields(GraphDecoding decoding) {
-        List<String> differing = decoding.differingFinalFields();
-        finalFieldsDiffer = !differing.isEmpty();
-        if (finalFieldsDiffer) {
-            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, differing);
-        }
-        for (String field : decoding.replacedFinalFields()) {
-            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, List.of(field));
-        }
-    }
-
-    private void reportOnce(StoreCode code, List<String> fields) {
-        if (isClosed()) {
-            return;
-        }
+    private void reportReplaced(Field field) {
         Reported reported = environment.part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()));
-        if (reported.fields().add(fields)) {
-            environment.publish(code.at(store, this, String.join(", ", fields)));
+        String name = ConstructedObjects.names(List.of(field));
+        if (!isClosed() && reported.fields().add(name)) {
+            environment.publish(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED.at(store, this, name));
         }
     }
 
-    /** The lists of final fields that were reported in an environment, so that each is reported once. */
-    private record Reported(Set<List<String>> fields) {}
+    /** The final fields that were reported in an environment, so that each is reported once. */
+    private record Reported(Set<String> fields) {}
 
     /** Returns the size of the state that was last loaded or saved. */
     public int stateBytes() {
         return stateBytes;
-    }
-
-    /**
-     * Returns whether the object's constructor has set final fields to values that differ from those in the last loaded
-     * state.
-     */
-    boolean finalFieldsDiffer() {
-        return finalFieldsDiffer;
     }
 
     // ---- locking

@@ -89,9 +89,6 @@ public final class StandIn {
 
     private static @Nullable Saved replay(ReplicatedObject replica, Saved saved) {
         replica.load(saved.state());
-        if (replica.finalFieldsDiffer()) {
-            return null;
-        }
         long index = saved.index();
         for (TimedCall each : saved.later()) {
             Throwable failure = replica.make(each.call(), each.millis()).failure();

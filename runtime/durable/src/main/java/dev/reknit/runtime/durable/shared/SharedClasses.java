@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.shared;
 
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.format.RootDescriptor;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredClasses;
@@ -18,6 +19,15 @@ record SharedClasses(VersionedStore store) implements StoredClasses {
         Set<String> names = new TreeSet<>();
         store.samples().forEach(each -> names.add(each.name()));
         return names;
+    }
+
+    @Override
+    public @Nullable Identity sample(String name) {
+        return store.samples().stream()
+                .filter(each -> each.name().equals(name))
+                .map(each -> new Identity(name, each.key()))
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

@@ -9,39 +9,37 @@ import dev.reknit.runtime.encoding.jdk.LegacySerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
-import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
-import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.state.Verification;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restores saved state into objects that already exist: a durable object, and the objects that its constructor has put
  * into final fields. Not thread-safe.
  *
- * <p>A final field keeps its object, so that object is <i>paired</i> with the saved one: it takes the saved object's
+ * <p>A final field keeps its mutable object, which is <i>paired</i> with the saved one: it takes the saved object's
  * slot, and receives its data. A <i>fixed</i> object cannot change after its creation, so only the mutable objects
  * within it are paired.
  *
- * <p>Some final fields are assigned their saved value instead. One of two rules selects them: {@link RecoveredFinals}
- * if the class sets {@code recoverFinals}, and otherwise {@link AssignedFinals}. The loader calls these methods in
+ * <p>{@link RecoveredFinals} assigns the saved values to all other final fields. The loader calls these methods in
  * order:
  *
  * <ol>
- *   <li>{@link #begin} chooses the rule.
+ *   <li>{@link #begin} receives the durable object.
  *   <li>{@link #refill} pairs the root. For each final field, the root's serializer then asks {@link #skipsFilling},
  *       and if the answer is no, calls {@link #refill} again with the field's object.
  *   <li>{@link #finish} assigns the replaced fields. That creates saved objects, so it waits for the pairing: a
@@ -50,15 +48,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ConstructedObjects {
-    /** The final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
-    private final List<String> differing = new ArrayList<>(0);
-
-    /** The classes of the saved objects whose mutable contents are lost, because a final field keeps another one. */
-    private final List<String> skipped = new ArrayList<>(0);
-
-    /**
-     * The assignments that must wait for the pairing. Both rules add to it, and {@link #finish} runs the newest first.
-     */
+    /** The assignments that must wait for the pairing. {@link #finish} runs the newest first. */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
 
     private final ObjectLoader loader;
@@ -68,9 +58,7 @@ public final class ConstructedObjects {
     /** Restores the mutable objects within fixed ones. */
     private final FixedParts fixedParts;
 
-    private final AssignedFinals assignedFinals;
-
-    /** Null unless all final fields get their saved values. */
+    /** Null if no durable object is filled. */
     private @Nullable RecoveredFinals recoveredFinals;
 
     /** The durable object; null if none is filled. */
@@ -85,22 +73,19 @@ public final class ConstructedObjects {
         slots = stored.slots();
         reader = loader.reader;
         fixedParts = new FixedParts(loader, /* pairing= */ null);
-        assignedFinals = new AssignedFinals(loader, afterFinals);
     }
 
     // ---- the steps of a load
 
-    /** Selects the rule for final fields that the class of a durable object declares. */
+    /** Begins to fill a durable object. */
     void begin(Object root) {
         this.root = root;
-        Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
-        boolean recoverAll = declared != null && declared.recoverFinals();
-        recoveredFinals = recoverAll ? new RecoveredFinals(loader, fixedParts, afterFinals) : null;
+        recoveredFinals = new RecoveredFinals(loader, fixedParts, afterFinals);
     }
 
     /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
     boolean skipsFilling(int slot, @Nullable Object existing) {
-        return recoveredFinals != null ? recoveredFinals.skipsFilling(slot, existing) : assignedFinals.isReplaced(slot);
+        return recoveredFinals != null && recoveredFinals.skipsFilling(slot, existing);
     }
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
@@ -109,7 +94,7 @@ public final class ConstructedObjects {
         StoredClass type = stored.typeOf(slot);
         if (existing == null) {
             throw new StateReadException("A final field is null, and the saved state has a " + type.descriptor.name()
-                    + " for it. Let the constructor set it" + FinalFields.OR_RECOVER);
+                    + " for it. Let the constructor set it.");
         }
         if (loader.bindIfDurable(slot, existing)) {
             return; // Another durable object recovers its own state.
@@ -150,7 +135,7 @@ public final class ConstructedObjects {
         StateReader.Place place = loader.enterToConstruct(slot);
         reader.begin(type);
         assignFinals(slot, existing, serializer);
-        // This pairs the objects in the final fields, except those that the rule has just chosen to replace.
+        // This pairs the objects in the final fields, except those that have just been chosen for replacement.
         serializer.refill(existing, reader);
         loader.loadLater(slot, place);
         // A fixed JDK holder, such as an Optional, has nothing left to load, but may hold a mutable object.
@@ -180,35 +165,21 @@ public final class ConstructedObjects {
         }
     }
 
-    /** Offers each saved final field to the chosen rule, which assigns it now, later or not at all. */
+    /** Offers each saved final field for its assignment, which happens now or later. */
     private void assignFinals(int slot, Object existing, Serializer serializer) {
-        StoredClass type = stored.typeOf(slot);
-        RecoveredFinals recoverAll = recoveredFinals;
-        if (recoverAll != null) {
-            recoverAll.filled(existing);
-            if (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer) {
-                FinalFields.forEach(
-                        serializer,
-                        type,
-                        reader,
-                        loader,
-                        (field, saved, in) -> recoverAll.assign(field, existing, saved, in));
-            }
-        } else if (isApplicationClass(serializer)) {
+        RecoveredFinals finals = recoveredFinals;
+        if (finals == null) {
+            return;
+        }
+        finals.filled(existing);
+        if (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer) {
             FinalFields.forEach(
                     serializer,
-                    type,
+                    stored.typeOf(slot),
                     reader,
                     loader,
-                    (field, saved, in) -> assignedFinals.assign(field, existing, slot, saved, in));
-            differing.addAll(FinalFields.differing(existing, type, reader, loader));
+                    (field, saved, in) -> finals.assign(field, existing, saved, in));
         }
-    }
-
-    /** Returns whether a class is saved field by field, woven or not, and is not of a supported library. */
-    private static boolean isApplicationClass(Serializer serializer) {
-        return serializer instanceof SaveableSerializer
-                || (serializer instanceof FieldsSerializer && !LibraryTypes.isKnown(serializer.type()));
     }
 
     /** Runs the actions that had to wait until all final fields were paired with saved objects. */
@@ -221,42 +192,47 @@ public final class ConstructedObjects {
         }
     }
 
-    /** Runs the actions that had to wait until all saved collections had their contents. */
+    /**
+     * Runs the actions that had to wait until all saved collections had their contents.
+     *
+     * @throws StateReadException if a constructed mutable object was discarded, and the class does not declare that
+     */
     void complete() {
-        if (recoveredFinals != null) {
-            recoveredFinals.complete();
+        if (recoveredFinals == null) {
+            return;
         }
+        recoveredFinals.complete();
+        if (!discarded().isEmpty() && !areDeclaredData()) {
+            throw new StateReadException("The constructor gives the final field " + names(discarded())
+                    + " an object that cannot take the saved data, such as one of another class or length. Create one"
+                    + " like the saved object, or set @Checkpointed(recoverFinals = true) to replace it.");
+        }
+    }
+
+    /** Returns whether the durable class declares that its saved final fields are data, whatever they may look like. */
+    public boolean areDeclaredData() {
+        Checkpointed declared = root == null ? null : root.getClass().getAnnotation(Checkpointed.class);
+        return declared != null && declared.recoverFinals();
     }
 
     // ---- constructed objects that cannot be filled
 
-    /** Keeps an immutable object as the constructor created it, but restores the mutable objects that it holds. */
+    /**
+     * Keeps an object that is complete when it is created, and restores the mutable objects that it holds. That is a
+     * list of {@code Arrays.asList}, or a parameter of a constructed collection, such as its comparator.
+     */
     private void refillWithin(int slot, Object existing, Serializer current) {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
-        boolean isOtherClass = !name.equals(current.descriptor().name());
-        if (name.equals(Descriptor.AS_LIST)) {
-            if (isOtherClass) {
-                skip(name);
-            } else if (slots.objects[slot] == null) {
-                pairFixedSizeList(slot, existing);
-            }
-        } else if (!type.descriptor.isFixed()) {
-            // The saved object is mutable, but the constructed one cannot take its data. That is reported only if the
-            // class is another one, or has become a record.
-            if (existing instanceof Record && type.descriptor.kind() == Kind.OBJECT) {
-                throw new StateReadException("A final field leads to a record, and the saved state has a mutable "
-                        + name + " for it. Make the field not final" + FinalFields.OR_RECOVER);
-            }
-            if (isOtherClass) {
-                skip(name);
-            }
-        } else if (fixedParts.reachesMutable(slots.number(slot))) {
-            if (isAlike(current, type)) {
-                fixedParts.refill(slot, existing);
-            } else {
-                skip(name);
-            }
+        if (!fixedParts.reachesMutable(slots.number(slot))) {
+            return;
+        }
+        if (!isAlike(current, type)) {
+            loader.noteDiffersFromStored(); // The constructed object is in no checkpoint.
+        } else if (name.equals(Descriptor.AS_LIST) && slots.objects[slot] == null) {
+            pairFixedSizeList(slot, existing);
+        } else if (type.descriptor.isFixed()) {
+            fixedParts.refill(slot, existing);
         }
     }
 
@@ -283,49 +259,34 @@ public final class ConstructedObjects {
         reader.begin(StoredClass.NONE);
         List<Object> saved = ImmutableCollectionSerializers.takeAll(reader);
         reader.goBack(place);
-        if (saved.size() == list.size()) {
-            Collections.copy(list, saved);
-        } else {
-            differing.add("a list of Arrays.asList");
-            loader.noteDiffersFromStored(); // The current elements are not in any checkpoint.
-        }
-    }
-
-    private void skip(String savedClass) {
-        skipped.add(savedClass);
-        // The constructed object is in no checkpoint, so later changes cannot build on one.
-        loader.noteDiffersFromStored();
+        Collections.copy(list, saved);
     }
 
     // ---- findings
 
-    /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
-    public List<String> differing() {
-        List<String> ofObjects = assignedFinals.differing();
-        return ofObjects.isEmpty()
-                ? differing
-                : Stream.concat(differing.stream(), ofObjects.stream()).toList();
-    }
-
-    public List<String> skipped() {
-        return skipped;
-    }
-
-    /** Returns the static fields, as {@code Class.field}, that hold an object which filling has changed. */
-    public List<String> overwrittenStatics() {
-        List<String> names = new ArrayList<>(0);
+    /** Returns the static fields that hold an object which filling has changed. */
+    public List<Field> overwrittenStatics() {
+        List<Field> changed = new ArrayList<>(0);
         for (Map.Entry<Field, BooleanSupplier> each : statics.entrySet()) {
             if (each.getValue().getAsBoolean()) {
-                names.add(each.getKey().getDeclaringClass().getName()
-                        + '.'
-                        + each.getKey().getName());
+                changed.add(each.getKey());
             }
         }
-        return names;
+        return changed;
     }
 
-    /** Returns the final fields, as {@code Class.field}, whose constructed mutable object has been discarded. */
-    public List<String> discarded() {
+    /** Returns the final fields whose constructed mutable object has been discarded. */
+    public Collection<Field> discarded() {
         return recoveredFinals == null ? List.of() : recoveredFinals.discarded();
+    }
+
+    /** Returns the final fields whose saved value differs from the constructed one. */
+    public List<Field> changed() {
+        return recoveredFinals == null ? List.of() : recoveredFinals.changed();
+    }
+
+    /** Lists fields as {@code Class.field}. */
+    public static String names(Collection<Field> fields) {
+        return fields.stream().map(FinalFields::name).distinct().collect(Collectors.joining(", "));
     }
 }

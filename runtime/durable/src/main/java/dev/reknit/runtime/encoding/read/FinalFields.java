@@ -18,6 +18,7 @@ import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.GeneratedSubclassSerializer;
+import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
@@ -34,9 +35,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>For a new object, their values must exist before it is instantiated. That decides the order of creation.
- *   <li>In an object that the application has <i>constructed</i>, they keep their values. A mutable value must then be
- *       able to take the saved data, and an immutable one may differ from the saved one.
+ *   <li>In an object that the application has <i>constructed</i>, they keep their mutable objects, which
+ *       must then be able to take the saved data.
  * </ul>
  *
  * <p>Before a constructed object is filled, {@link #checkStillWoven} and {@link #checkFillable} throw if it cannot take
@@ -56,9 +57,6 @@ import org.jspecify.annotations.Nullable;
  * object that fits may still be {@linkplain #isOtherCollection another collection} than the saved one.
  */
 final class FinalFields {
-    /** The remedy for every constructed value that does not match the saved one. */
-    static final String OR_RECOVER = ", or set @Checkpointed(recoverFinals = true).";
-
     /**
      * The saved final fields of a class and its superclasses, by name. A name that several of these classes declare
      * maps to null.
@@ -212,13 +210,12 @@ final class FinalFields {
             Serializer current) {
         if (bound != null) {
             throw new StateReadException("Two final fields refer to two objects of " + saved.name()
-                    + ", and the saved state has one object for both. Let the constructor set both to the same"
-                    + OR_RECOVER);
+                    + ", and the saved state has one object for both. Let the constructor set both to the same.");
         }
         if (!fits(current, saved, savedWoven)) {
             throw new StateReadException("A final field refers to a "
                     + constructed.getClass().getName() + ", and the saved state has a " + saved.name()
-                    + " for it. Create that type in the constructor" + OR_RECOVER);
+                    + " for it. Create that type in the constructor.");
         }
     }
 
@@ -288,56 +285,58 @@ final class FinalFields {
                 || (hasParameters && ConstructionParameters.differ(loader, slot, constructed, current));
     }
 
-    // ---- comparing constructed values with saved ones
+    // ---- finding constructed objects by their final values
 
     /**
-     * Returns the final fields of a constructed object whose values differ from the saved ones, each as {@code
-     * Class.field}. Unlike {@link #forEach}, this finds the fields by reflection under their stored names, so it
-     * accepts an object of any class.
+     * Indexes constructed objects of a stored class by the final fields that hold plain values, such as a name. The
+     * values are compared as strings, since numbers may have been widened, and not all values define {@code equals}.
      *
-     * @param saved positioned at the saved fields; not advanced
+     * @return a function from the slot of a saved object to the constructed objects with its values
      */
-    static List<String> differing(Object constructed, StoredClass type, ByteInput saved, ObjectLoader loader) {
-        List<String> names = new ArrayList<>(0);
-        StateReader in = new StateReader(loader);
-        in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
-        for (Shape.Field each : type.fields().subList(0, type.descriptor.finals())) {
-            int from = in.at;
-            loader.stored().scan().skip(each.letter(), in, /* numbers= */ null);
-            int to = in.at;
-            // Only primitives and inline values are compared, not references to numbered objects.
-            boolean isNumbered = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT;
-            Field field =
-                    isNumbered ? null : BY_NAME.get(constructed.getClass()).get(each.name());
-            in.at = from;
-            if (field != null && differs(field, constructed, in, each.letter())) {
-                names.add(field.getDeclaringClass().getSimpleName() + '.' + field.getName());
-            }
-            in.at = to;
+    static IntFunction<List<Object>> byFinalValues(StoredClass type, List<Object> constructed, ObjectLoader loader) {
+        List<Shape.Field> finals = type.fields().subList(0, type.descriptor.finals());
+        // Reading any other saved value would create objects, or construct another durable object.
+        List<Shape.Field> compared = finals.stream()
+                .filter(field -> constructed.stream().allMatch(each -> plainValue(each, field) != null))
+                .toList();
+        Map<List<@Nullable String>, List<Object>> index = new HashMap<>();
+        for (Object each : constructed) {
+            List<@Nullable String> values = new ArrayList<>();
+            compared.forEach(field -> values.add(plainValue(each, field)));
+            index.computeIfAbsent(values, any -> new ArrayList<>(1)).add(each);
         }
-        return names;
+        return slot -> {
+            StateReader in = new StateReader(loader);
+            ByteInput saved = loader.stored().atFields(slot);
+            in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
+            List<@Nullable String> values = new ArrayList<>();
+            for (Shape.Field each : finals) {
+                if (compared.contains(each) && (each.letter() != 'L' || in.bytes[in.at] != Tag.OBJECT)) {
+                    values.add(String.valueOf(in.boxed(each.letter())));
+                } else {
+                    loader.stored().scan().skip(each.letter(), in, /* numbers= */ null);
+                }
+            }
+            return index.getOrDefault(values, List.of());
+        };
     }
 
-    /**
-     * Returns whether a field differs from its saved value. Also compares the string forms, since numbers may have been
-     * widened, and not all values define {@code equals}.
-     */
-    static boolean differs(Field field, Object constructed, StateReader in, char letter) {
-        try {
-            field.setAccessible(true);
-            Object now = field.get(constructed);
-            if (now != null
-                    && (!Serializers.isInline(now)
-                            || now instanceof InstantSource
-                            || SaveableSerializer.isInjected(now))) {
-                // Clocks, beans and objects with an identity are not compared. Do not read their saved value: it may be
-                // another durable object, for example, and reading would construct that object.
-                return false;
-            }
-            Object saved = in.boxed(letter);
-            return !Objects.equals(now, saved) && !String.valueOf(now).equals(String.valueOf(saved));
-        } catch (IllegalAccessException | RuntimeException unreadable) {
-            return false; // The value is not needed, so this failure must not end the recovery.
+    /** Returns the string form of a final field's value; null if there is no such field, or its value has an identity. */
+    private static @Nullable String plainValue(Object holder, Shape.Field saved) {
+        Field field = BY_NAME.get(holder.getClass()).get(saved.name());
+        if (field == null || !field.trySetAccessible()) {
+            return null;
         }
+        Object value = Instances.get(field, holder);
+        boolean isPlain = value == null
+                || (Serializers.isInline(value)
+                        && !(value instanceof InstantSource)
+                        && !SaveableSerializer.isInjected(value));
+        return isPlain ? String.valueOf(value) : null;
+    }
+
+    /** Returns the name of a field as {@code Class.field}. */
+    static String name(Field field) {
+        return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 }

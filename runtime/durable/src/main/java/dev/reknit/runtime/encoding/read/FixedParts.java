@@ -21,10 +21,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +37,11 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #refill} chooses the rule: the components of a record pair by name, the values of a map by key, the
  * elements of a set by class and final fields, and everything else by position. Each rule ends in {@link #pair}.
  *
- * <p>There are two modes. Without a {@link Pairing}, the immutable object stays in its field, so each mutable part must
- * be filled, and one without a counterpart fails the load. With a {@code Pairing}, the immutable object will be
+ * <p>There are two modes. Without a {@link Pairing}, the immutable object stays, as the comparator of a constructed
+ * collection does. Each mutable part must then be filled, and one without a counterpart fails the load. With a {@code Pairing}, the immutable object will be
  * replaced, so a part without a counterpart is simply created from its record.
  */
 final class FixedParts {
-    /** The largest set whose elements are paired; pairing takes quadratic time. */
-    private static final int MAX_OF_SET = 256;
-
     private final ObjectLoader loader;
     private final StoredGraph stored;
 
@@ -188,31 +187,29 @@ final class FixedParts {
         stored.scan().neededToCreate(type, in, saved::add);
         List<Object> held = partsOf(existing);
         if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
-            saved.stream()
-                    .filter(this::reachesMutable)
-                    .forEach(each -> pair(List.of(each), matchingElements(each, held), existing));
+            // A set has no order, so elements are matched by their classes and the values of their final fields.
+            Map<StoredClass, IntFunction<List<Object>>> matches = new HashMap<>();
+            for (long each : saved) {
+                if (reachesMutable(each)) {
+                    int slot = stored.slot(each);
+                    IntFunction<List<Object>> ofClass =
+                            matches.computeIfAbsent(stored.typeOf(slot), element -> index(element, held));
+                    pair(List.of(each), ofClass.apply(slot), existing);
+                }
+            }
         } else {
             pair(saved, held, existing);
         }
     }
 
-    /**
-     * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
-     * classes and the values of their final fields, such as a name.
-     */
-    private List<Object> matchingElements(long number, List<Object> elements) {
-        if (elements.size() > MAX_OF_SET) {
-            return List.of();
-        }
-        int slot = stored.slot(number);
-        StoredClass type = stored.typeOf(slot);
-        ByteInput in = stored.atFields(slot);
+    /** Indexes those elements of a set that have a stored class. */
+    private IntFunction<List<Object>> index(StoredClass type, List<Object> elements) {
         String name = type.descriptor.name();
-        return elements.stream()
+        List<Object> ofClass = elements.stream()
                 .filter(each -> Serializers.of(each).descriptor().name().equals(name)
                         || Serializers.of(each).formerDescriptor().name().equals(name))
-                .filter(each -> FinalFields.differing(each, type, in, loader).isEmpty())
                 .toList();
+        return ofClass.isEmpty() ? slot -> ofClass : FinalFields.byFinalValues(type, ofClass, loader);
     }
 
     // ---- pairing saved numbers with constructed objects
@@ -253,7 +250,7 @@ final class FixedParts {
                 + Serializers.of(holder).descriptor().name()
                 + ", which cannot be filled, and it is ambiguous which of its elements is the "
                 + stored.typeOf(stored.slot(number)).descriptor.name()
-                + " of the saved state. Make the field not final" + FinalFields.OR_RECOVER);
+                + " of the saved state. Make the field not final.");
     }
 
     /** Reads one saved value, and returns the numbers of the objects that it refers to. 'L' denotes a reference. */

@@ -392,7 +392,7 @@ public final class ObjectLoader implements ReadContext {
         if (rehearsal == null) {
             refill(slots.number(slot), owner);
         } else {
-            rehearsal.restoreOwner(slot, owner);
+            rehearsal.restoreBlank(slot, owner);
         }
         return owner;
     }

@@ -1,39 +1,29 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.Checkpointed;
-import dev.reknit.Key;
 import dev.reknit.runtime.encoding.Settling;
-import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.stored.Descriptor;
-import dev.reknit.runtime.encoding.stored.Form;
-import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.AddedFields;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.encoding.types.FieldDifferences;
-import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Renames;
-import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.TypeArguments;
-import dev.reknit.runtime.state.Verification;
 import java.lang.reflect.Field;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Reports how the objects that a loader has read differ from the stored ones, each finding as a {@link Difference}. It
- * serves a {@link ReadRehearsal}, which runs no constructor, and a real recovery. Only the latter can compare the
- * constructed values of final fields with the stored ones. Not thread-safe.
+ * serves a {@link ReadRehearsal}, which runs no constructor, and a real recovery. Not thread-safe.
  *
  * <p>A finding is {@code UNREAD} if a stored value does not reach the object, {@code UNSET} if a field lacks the value
  * that a constructor would give it, and {@code UNCHECKED} if only the application's code decides.
@@ -61,7 +51,7 @@ public final class ReadDifferences {
             if (!LibraryTypes.isKnown(each.getDeclaringClass())) {
                 to.accept(new Difference(
                         Effect.UNCHECKED,
-                        name(each),
+                        FinalFields.name(each),
                         "Only the name of this constant is stored, so old objects get its current value."));
             }
         }
@@ -115,74 +105,42 @@ public final class ReadDifferences {
     }
 
     /** Reports the differences after the real recovery of a durable class that is stored under a name. */
-    public void reportRecovery(Class<?> type, String name) {
+    public void reportRecovery(String name) {
         report(/* isRecovery= */ true);
         if (!loader.collapsed.isEmpty()) {
             to.accept(new Difference(Effect.UNREAD, name, describeCollapsed(loader.collapsed)));
         }
-        for (String each : loader.finals().skipped()) {
-            to.accept(new Difference(
-                    Effect.UNREAD,
-                    each,
-                    "A final field keeps an object of another class. Create the stored class in the constructor"
-                            + FinalFields.OR_RECOVER));
-        }
-        boolean recoversFinals = type.getAnnotation(Checkpointed.class).recoverFinals();
-        for (int slot : loader.constructedSlots.stream().toArray()) {
-            Object holder = Objects.requireNonNull(stored.slots().objects[slot]);
-            // Only an object that was stored field by field has final fields to compare, unlike a serialized form.
-            if (Settling.concerns(holder) && Form.of(stored.typeOf(slot).descriptor) == null) {
-                reportFinalFields(slot, holder, recoversFinals);
+        for (Field each : loader.finals().discarded()) {
+            if (each.getType().isArray()) {
+                to.accept(
+                        new Difference(
+                                Effect.UNSET,
+                                FinalFields.name(each),
+                                "The stored array replaces that of the constructor, and keeps its length. Make the field not final, and resize it in an @AfterRecovery method."));
             }
         }
     }
 
-    /** Reports the final fields of a constructed object whose constructed or stored value has no effect. */
-    private void reportFinalFields(int slot, Object holder, boolean recoversFinals) {
-        StoredClass type = stored.typeOf(slot);
-        FinalFields.forEach(loader.serializer(type), type, stored.atFields(slot), loader, (field, saved, in) -> {
-            if (recoversFinals) {
-                reportIfArrayReplaced(field);
-            } else if (!field.isAnnotationPresent(Key.class) && isLost(field, holder, saved.letter(), in)) {
-                to.accept(new Difference(
-                        Effect.UNREAD,
-                        name(field),
-                        "The constructor gives the final field another value than the stored one. Make it not final"
-                                + FinalFields.OR_RECOVER));
+    /**
+     * Returns a rejection for each added field that still {@linkplain AddedFields#isRequired lacks the value} of its
+     * initializer in some object. Call it after all {@link dev.reknit.AfterRecovery} methods.
+     */
+    public static List<Difference> unsetFields(ObjectLoader loader) {
+        StoredGraph stored = loader.stored();
+        Set<Field> unset = new LinkedHashSet<>();
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            Object made = stored.slots().objects[slot];
+            if (made != null && loader.isFromRecord(slot) && !loader.isLenient(slot)) {
+                for (Field each : ResolvedClass.of(stored.typeOf(slot)).unsetFields(made, loader.types())) {
+                    if (!unset.contains(each) && AddedFields.isRequired(each, made.getClass(), loader.types())) {
+                        unset.add(each);
+                    }
+                }
             }
-        });
-    }
-
-    /** Reports a final array that recovery has replaced instead of filling it, so that it has the stored length. */
-    private void reportIfArrayReplaced(Field field) {
-        if (field.getType().isArray() && loader.finals().discarded().contains(name(field))) {
-            to.accept(
-                    new Difference(
-                            Effect.UNSET,
-                            name(field),
-                            "The stored array replaces that of the constructor, and keeps its length. Make the field not final, and resize it in an @AfterRecovery method."));
         }
-    }
-
-    /** Compares the immutable value of a final field with the stored one. A mutable object has been filled. */
-    private boolean isLost(Field field, Object holder, char letter, StateReader in) {
-        Object constructed = Instances.get(field, holder);
-        if (letter != 'L' || !in.isAtObject()) {
-            return FinalFields.differs(field, holder, in, letter);
-        }
-        long number = in.objectNumber();
-        Descriptor saved = stored.typeOf(stored.slot(number)).descriptor;
-        if (constructed == null || constructed instanceof Comparator || SaveableSerializer.isSupplied(constructed)) {
-            return false; // A comparator, a bean and a lock are left to the constructor.
-        }
-        if (!saved.isFixed() || saved.kind() == Kind.OBJECT) {
-            return false; // The object was filled, and any final fields of its own are reported separately.
-        }
-        try {
-            return !Verification.isSame(constructed, loader.read(number));
-        } catch (StateReadException unreadable) {
-            return true;
-        }
+        return unset.isEmpty()
+                ? List.of()
+                : unset.stream().map(FieldDifferences::rejectionOfUnset).toList();
     }
 
     /**
@@ -213,9 +171,5 @@ public final class ReadDifferences {
         return "Entries of a " + String.join(", ", kinds)
                 + " would be lost, because their keys are equal now or are not found: the comparison has changed, or a key"
                 + " was modified after its insertion. Restore the former equals, hashCode or comparator.";
-    }
-
-    private static String name(Field field) {
-        return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 }

@@ -1,28 +1,22 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.Checkpointed;
 import dev.reknit.Key;
 import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
-import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Contents;
-import dev.reknit.runtime.encoding.stored.Descriptor;
-import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.encoding.types.ElementTypes;
 import dev.reknit.runtime.encoding.types.Instances;
-import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.ResolvedType;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Variable;
@@ -48,13 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The purpose is to predict whether recovery would accept a stored state, and what it would lose. The caller passes
  * the records to {@link #loader()}, and then calls {@link #fill} and {@link #reportClasses}. What recovery would reject
  * is thrown. What it would ignore is reported as {@code UNREAD}, and what depends on the constructor as {@code
- * UNCHECKED}. A rehearsal must not fail on data that recovery never reads, such as the saved value of a final field
- * that keeps the constructor's value.
- *
- * <p>Recovery assigns the saved value to a final field in three cases: the root sets {@code recoverFinals}; the field
- * is <i>generated</i>, set from a clock or a random source; or only {@code readResolve} can create the value ({@link
- * Form#RESOLVED}). Any other field keeps the constructed object, and recovery fills the mutable objects that it leads
- * to.
+ * UNCHECKED}. A rehearsal must not fail on data that recovery never reads, such as the saved key.
  */
 public final class ReadRehearsal {
     private static final Difference ASSUMPTION = new Difference(
@@ -68,9 +56,6 @@ public final class ReadRehearsal {
 
     /** The checks that need the contents of collections. */
     private final List<Runnable> afterContents = new ArrayList<>(0);
-
-    /** The root's {@link Checkpointed#recoverFinals}. */
-    private boolean recoversFinals;
 
     /** Whether the objects in the root's final fields are being created, which is the constructor's job in recovery. */
     private boolean isInFinals;
@@ -93,7 +78,6 @@ public final class ReadRehearsal {
      * @throws StateReadException if recovery would reject the state
      */
     public void fill(Object root, long number) {
-        recoversFinals = root.getClass().getAnnotation(Checkpointed.class).recoverFinals();
         Object unused = ApplicationCode.run(() -> {
             loader.prepare(root);
             int slot = stored.slot(number);
@@ -101,7 +85,7 @@ public final class ReadRehearsal {
             FinalFields.checkRoot(
                     root, stored.typeOf(slot).descriptor, saved instanceof SaveableSerializer ? saved : null);
             isInFinals = true;
-            restoreBlank(slot, root, /* isGenerated= */ false);
+            restoreBlank(slot, root);
             isInFinals = false;
             loader.finish();
             afterContents.forEach(Runnable::run);
@@ -126,11 +110,6 @@ public final class ReadRehearsal {
 
     // ---- calls from the loader
 
-    /** Restores the copy of another durable object that is embedded in this state. */
-    void restoreOwner(int slot, Object blank) {
-        restoreBlank(slot, blank, /* isGenerated= */ false);
-    }
-
     /** Returns a substitute for a comparator or clock that only the constructor would supply; otherwise null. */
     @Nullable
     Object substitute(ConstructorValues.Name name) {
@@ -152,17 +131,18 @@ public final class ReadRehearsal {
     // ---- standing in for the constructor
 
     /**
-     * Binds a blank instance to a slot, assigns its final fields, and queues the loading of the rest.
-     *
-     * @param isGenerated whether a {@linkplain AssignedFinals generated} final field leads to the object
+     * Binds a blank instance to a slot, assigns its final fields, and queues the loading of the rest. The loader calls
+     * this for the copy of another durable object that is embedded in this state.
      */
-    private void restoreBlank(int slot, Object blank, boolean isGenerated) {
+    void restoreBlank(int slot, Object blank) {
         StoredClass type = stored.typeOf(slot);
         loader.bindConstructed(slot, blank);
-        ByteInput fields = stored.input(slot);
-        FinalFields.forEach(loader.serializer(type), type, fields, loader, (field, saved, in) -> {
-            assign(field, blank, saved, in, isGenerated || AssignedFinals.isGenerated(field));
-        });
+        FinalFields.forEach(
+                loader.serializer(type),
+                type,
+                stored.input(slot),
+                loader,
+                (field, saved, in) -> assign(field, blank, saved, in));
         // The loader continues where its reader leaves the record, so move that reader past the final fields.
         StateReader.Place place = loader.enterToConstruct(slot);
         loader.reader.begin(type);
@@ -171,66 +151,35 @@ public final class ReadRehearsal {
     }
 
     /** Assigns one final field. The input is at its saved value. */
-    private void assign(Field field, Object holder, Shape.Field saved, StateReader in, boolean isGenerated) {
+    private void assign(Field field, Object holder, Shape.Field saved, StateReader in) {
         boolean isKey = field.isAnnotationPresent(Key.class);
-        boolean getsSavedValue = (recoversFinals || isGenerated) && !isKey;
-        boolean isNull = false;
-        if (saved.letter() == 'L') { // A reference, which begins with a tag.
-            isNull = in.bytes[in.at] == Tag.NULL;
-            if (in.isAtObject()) {
-                assignObject(field, holder, saved, in.objectNumber(), getsSavedValue, isGenerated);
-                return;
-            }
-        }
-        // Report a field that keeps the constructor's value, except for a key, or a final field saved as null.
-        if (!getsSavedValue && !isKey && !(isNull && saved.isFinal())) {
-            reportConstructed(field, saved);
+        if (!isKey && saved.letter() == 'L' && in.isAtObject()) {
+            assignObject(field, holder, in.objectNumber());
+            return;
         }
         try {
             char letter = Conversion.letter(field.getType().descriptorString());
             RecoveredFinals.set(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
         } catch (StateReadException unreadable) {
-            // Fail only if recovery would read the value. Other values are set just for hashCode methods.
-            if (getsSavedValue || field.getType().isPrimitive()) {
+            // Recovery does not read the key, which is set here just for hashCode methods.
+            if (!isKey || field.getType().isPrimitive()) {
                 throw unreadable;
             }
         }
     }
 
-    /**
-     * Gives a final field a stand-in for the object that the constructor would have created.
-     *
-     * @param getsSavedValue whether recovery would assign the saved object, instead of keeping the constructed one
-     */
-    private void assignObject(
-            Field field, Object holder, Shape.Field saved, long number, boolean getsSavedValue, boolean isGenerated) {
+    /** Gives a final field a stand-in for the object that the constructor would have created. */
+    private void assignObject(Field field, Object holder, long number) {
         int slot = stored.slot(number);
-        Descriptor savedType = stored.typeOf(slot).descriptor;
-        boolean isMutable = new FixedParts(loader, /* pairing= */ null).reachesMutable(number);
-        boolean keepsConstructed = !getsSavedValue && Form.of(savedType) != Form.RESOLVED;
-        boolean isSavedByFields = savedType.kind() == Kind.OBJECT;
-        // Recovery would find nothing to fill in the constructed object, so the saved one is not read. An object that
-        // is saved field by field is visited even then, since it has final fields of its own.
-        if (keepsConstructed && !isMutable && !isSavedByFields) {
-            reportConstructed(field, saved);
-            return;
-        }
         findings.accept(ASSUMPTION);
         substituteCollection(number);
-        List<Long> parts = new ArrayList<>();
-        // If the class of an immutable holder is gone, the field stays unset, and only the remaining parts are read.
-        boolean isHolderGone = keepsConstructed && !prepareFilledParts(number, parts);
-        if (isHolderGone) {
-            parts.forEach(loader::object);
-            return;
-        }
         // Recovery would fill a constructed woven object, so the same rules apply to the final fields of that object.
-        // Another durable object is left to the loader, which calls restoreOwner.
-        boolean wouldBeFilled = stored.slots().objects[slot] == null && (isMutable || !getsSavedValue);
-        if (wouldBeFilled
+        // Another durable object is left to the loader.
+        if (stored.slots().objects[slot] == null
+                && new FixedParts(loader, /* pairing= */ null).reachesMutable(number)
                 && loader.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
                 && !woven.isDurableClass()) {
-            restoreBlank(slot, Instances.blank(woven.type()), isGenerated);
+            restoreBlank(slot, Instances.blank(woven.type()));
         }
         Object value = loader.object(number);
         if (!field.getType().isInstance(value) && isSameFamily(field.getType(), value)) {
@@ -239,43 +188,6 @@ public final class ReadRehearsal {
         } else {
             RecoveredFinals.set(field, holder, value);
         }
-    }
-
-    /**
-     * Collects the objects that recovery fills within the immutable ones that it keeps, and {@linkplain
-     * #substituteCollection substitutes} the collections among them where necessary. It skips an immutable object whose
-     * class is gone, with all its parts.
-     *
-     * @return false if there is such an object
-     */
-    private boolean prepareFilledParts(long number, List<Long> parts) {
-        int slot = stored.slot(number);
-        StoredClass type = stored.typeOf(slot);
-        boolean isImmutableHolder = type.descriptor.isFixed() && type.descriptor.kind() != Kind.OBJECT;
-        boolean isCreated = stored.slots().objects[slot] != null;
-        if (!isImmutableHolder || isCreated) {
-            substituteCollection(number);
-            parts.add(number);
-            return true;
-        }
-        if (ResolvedClass.of(type).serializer(loader.types()) instanceof UnknownSerializer) {
-            String name = type.descriptor.name();
-            if (new FixedParts(loader, /* pairing= */ null).reachesMutable(number)) {
-                findings.accept(new Difference(
-                        Effect.UNREAD,
-                        name,
-                        "The class is gone, so a final field keeps what the constructor has created. If the class was"
-                                + " renamed or moved, give it @FormerNames(\"" + name + "\")."));
-            }
-            return false;
-        }
-        List<Long> held = new ArrayList<>();
-        stored.scan().neededToCreate(type, stored.input(slot), held::add);
-        boolean areAllKnown = true;
-        for (long each : held) {
-            areAllKnown &= prepareFilledParts(each, parts);
-        }
-        return areAllKnown;
     }
 
     /**
@@ -317,23 +229,6 @@ public final class ReadRehearsal {
             return new HashMap<>();
         }
         return Set.class.isAssignableFrom(saved) ? new HashSet<>() : new ArrayList<>();
-    }
-
-    /** Reports a final field that keeps the value which the constructor gives it. */
-    private void reportConstructed(Field field, Shape.Field saved) {
-        String subject = field.getDeclaringClass().getName() + '.' + field.getName();
-        findings.accept(
-                saved.isFinal()
-                        ? new Difference(
-                                Effect.UNCHECKED,
-                                subject,
-                                "The final field keeps the constructor's value, which may differ from the stored one."
-                                        + " To recover that, set @Checkpointed(recoverFinals = true).")
-                        : new Difference(
-                                Effect.UNREAD,
-                                subject,
-                                "The field is final now, and keeps the constructor's value. Make it not final"
-                                        + FinalFields.OR_RECOVER));
     }
 
     /** Returns whether a declared type and a value are both maps, or both collections. */

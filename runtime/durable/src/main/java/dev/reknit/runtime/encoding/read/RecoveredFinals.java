@@ -38,15 +38,14 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link Checkpointed#recoverFinals}: gives each final field of a constructed object its saved value. Not
- * thread-safe.
+ * Gives each final field of a constructed object its saved value. Not thread-safe.
  *
  * <p>A mutable object that the constructor has created is filled in place whenever it can take the saved contents,
  * because the constructor may have bound a listener or a view to it. The code therefore decides the class, capacity and
@@ -92,7 +91,15 @@ final class RecoveredFinals {
 
     private final ConstructedCollections collections;
     /** The result of {@link #discarded()}. */
-    private final Set<String> discarded = new TreeSet<>();
+    private final Set<Field> discarded = new LinkedHashSet<>(0);
+
+    /** The values that were assigned in place of other objects. Only {@link #changed} compares them. */
+    private final List<Replacement> replacements = new ArrayList<>(0);
+
+    private record Replacement(
+            Field field,
+            @Nullable Object constructed,
+            @Nullable Object recovered) {}
 
     RecoveredFinals(ObjectLoader loader, FixedParts fixed, List<Runnable> afterFinals) {
         this.loader = loader;
@@ -229,7 +236,7 @@ final class RecoveredFinals {
 
         @Override
         public void ambiguous() {
-            discarded.add(name(field));
+            discarded.add(field);
         }
 
         @Override
@@ -248,7 +255,7 @@ final class RecoveredFinals {
                 set(field, holder, constructed);
                 loader.noteDiffersFromStored();
             } else {
-                discarded.add(name(field));
+                discarded.add(field);
             }
         }
     }
@@ -404,6 +411,7 @@ final class RecoveredFinals {
         }
         OmittedFields.copy(constructed, recovered);
         set(field, holder, recovered);
+        replacements.add(new Replacement(field, constructed, recovered));
     }
 
     /** Returns whether a recovered object is a new instance of the constructed one's class, with assignable fields. */
@@ -444,8 +452,9 @@ final class RecoveredFinals {
                     + (value == null
                             ? "null"
                             : "a " + Serializers.of(value).descriptor().name())
-                    + " for the final field " + name(field)
-                    + ", which is of type " + type.getTypeName() + " now. Give the field its former type.");
+                    + " for the final field " + FinalFields.name(field)
+                    + ", which is of type " + type.getTypeName()
+                    + " now. Give the field its former type, or mark it @Ephemeral if it is not data.");
         }
         Instances.set(field, holder, value);
     }
@@ -474,14 +483,25 @@ final class RecoveredFinals {
         withCopiedComponent.clear();
     }
 
-    /** Returns the fields, as {@code Class.field}, that have lost a mutable object which the constructor created. */
-    List<String> discarded() {
-        return List.copyOf(discarded);
+    /** Returns the fields that have lost a mutable object which the constructor created. */
+    Set<Field> discarded() {
+        return discarded;
+    }
+
+    /** Returns the fields whose saved value differs from the constructed one. Call it after the load. */
+    List<Field> changed() {
+        return replacements.stream()
+                .filter(each -> each.constructed == null
+                        || each.recovered == null
+                        || !(each.constructed.equals(each.recovered)
+                                || Verification.isSame(each.constructed, each.recovered)))
+                .map(Replacement::field)
+                .toList();
     }
 
     private void noteIfStateIsLost(Field field, Object constructed) {
         if (isMutable(constructed, Collections.newSetFromMap(new IdentityHashMap<>(1)))) {
-            discarded.add(name(field));
+            discarded.add(field);
         }
     }
 
@@ -513,15 +533,11 @@ final class RecoveredFinals {
     /** Returns whether an object is a value, is not saved with this state, or is replaced by every recovery. */
     private static boolean hasNoStateToLose(Object existing, Serializer serializer) {
         Descriptor type = serializer.descriptor();
-        // An object that is created by readResolve is replaced by every recovery, also without recoverFinals.
+        // An object that is created by readResolve is replaced by every recovery.
         return type.kind().inline
                 || Form.isEager(type)
                 || serializer instanceof RefusedSerializer
                 || SaveableSerializer.isOwner(existing)
                 || SaveableSerializer.isInjected(existing);
-    }
-
-    private static String name(Field field) {
-        return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 }

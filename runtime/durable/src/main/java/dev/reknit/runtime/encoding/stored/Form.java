@@ -9,10 +9,7 @@ public enum Form {
     IN_PLACE,
     /** Reading the form yields the object, by {@code readResolve}. */
     RESOLVED,
-    /**
-     * As {@link #RESOLVED}, for an object that never changes. A final field keeps the object that the constructor
-     * assigned to it.
-     */
+    /** As {@link #RESOLVED}, for an object that never changes. */
     IMMUTABLE;
 
     private static final Form[] ALL = values();

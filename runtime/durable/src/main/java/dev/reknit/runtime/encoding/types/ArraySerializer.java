@@ -100,10 +100,9 @@ public final class ArraySerializer extends Serializer {
     public void refill(Object existing, StateReader from) {
         int length = from.takeLength();
         if (length != Array.getLength(existing)) {
-            throw new StateReadException(
-                    "A final field refers to an array of " + Array.getLength(existing)
-                            + " elements, and the saved state has one of " + length
-                            + " for it. Create it with that length in the constructor, or set @Checkpointed(recoverFinals = true).");
+            throw new StateReadException("A final field refers to an array of " + Array.getLength(existing)
+                    + " elements, and the saved state has one of " + length
+                    + " for it. Create it with that length in the constructor.");
         }
     }
 

@@ -87,36 +87,45 @@ public final class FieldDifferences {
             }
             Field field = now.field(i);
             String subject = now.type().getName() + '.' + field.getName();
-            if (isConstructed || AddedFields.isInitialized(field, types)) {
+            if (isConstructed || AddedFields.isInitialized(field, now.type(), types)) {
                 to.accept(
                         new Difference(
                                 Effect.ADDED,
                                 subject,
                                 "The field gets its initial value. If it depends on stored data, set it in an @AfterRecovery method."));
-            } else if (UnsavedFields.isDefault(field, Instances.get(field, made))) {
+            } else if (UnsavedFields.isUnset(field, made)) {
                 boolean isSkipped = withSkippedInitializer.contains(field);
                 to.accept(
                         isSkipped || Modifier.isFinal(field.getModifiers())
-                                ? new Difference(Effect.UNSET, subject, adviceForUnset(field), isSkipped || isStrict)
+                                ? new Difference(
+                                        Effect.UNSET,
+                                        subject,
+                                        "The field " + adviceForUnset(field),
+                                        isSkipped || isStrict)
                                 : new Difference(Effect.ADDED, subject, "The field is null, 0 or false."));
             }
         }
+    }
+
+    /** Creates the rejection of a recovery that has left an added field without the value of its initializer. */
+    public static Difference rejectionOfUnset(Field field) {
+        String subject = field.getDeclaringClass().getName() + '.' + field.getName();
+        return new Difference(Effect.REJECTED, subject, "The added field " + subject + ' ' + adviceForUnset(field));
     }
 
     private static String adviceForUnset(Field field) {
         String cause;
         if (FieldInitializers.canInitialize(field)) {
             cause =
-                    "its initializer does not run. Set @Checkpointed(initializeAddedFields = true) on the durable class, or make the field final.";
+                    "it is left to the @AfterRecovery methods, which may recognize old objects by it. To run its initializer first, set @Checkpointed(initializeAddedFields = true) on the durable class.";
         } else if (Shape.isWoven(field.getDeclaringClass())) {
             cause =
-                    "only a constructor can compute its value. Give it an initializer without a branch, this or a parameter, and set @Checkpointed(initializeAddedFields = true) on the durable class.";
+                    "only a constructor can compute its value. Give it an initializer without a branch, this or a parameter.";
         } else {
-            cause =
-                    "its class is not woven. Set state for its module, and @Checkpointed(initializeAddedFields = true) on the durable class.";
+            cause = "its class is not woven. Set state for its module.";
         }
-        return "The field is null, 0 or false, because " + cause
-                + (Modifier.isFinal(field.getModifiers()) ? " Or remove final, set it" : " Or set it")
-                + " in an @AfterRecovery method, and accept this difference.";
+        return "is null, 0 or false, because " + cause
+                + (Modifier.isFinal(field.getModifiers()) ? " Or remove final, and set it" : " Or set it")
+                + " in an @AfterRecovery method.";
     }
 }

@@ -12,6 +12,7 @@ import java.io.ObjectInputStream;
 import java.io.ObjectInputValidation;
 import java.io.ObjectStreamClass;
 import java.io.OptionalDataException;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashSet;
@@ -46,6 +47,9 @@ final class FormInput extends ObjectInputStream {
     private final DataInputStream data;
     private final List<Validation> validations;
 
+    /** Receives the stored fields that may have been renamed. */
+    private final Set<Difference> renamed;
+
     private final Object target;
     /** The one class in the hierarchy of the target whose data this stream supplies. */
     private final SerialClass.Level level;
@@ -64,9 +68,15 @@ final class FormInput extends ObjectInputStream {
     /** A callback that runs when the whole form is read, before those of a lower priority. */
     record Validation(ObjectInputValidation callback, int priority) {}
 
-    private FormInput(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
+    private FormInput(
+            Object target,
+            SerialClass.Level level,
+            Recording recording,
+            List<Validation> validations,
+            Set<Difference> renamed)
             throws IOException {
         this.validations = validations;
+        this.renamed = renamed;
         this.target = target;
         this.level = level;
         this.fields = recording.fields();
@@ -78,9 +88,14 @@ final class FormInput extends ObjectInputStream {
      * Runs the deserialization method of one class of an object, and adds the validations that it registers. Returns
      * whether the class has read all data, and has found all of its fields.
      */
-    static boolean play(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
+    static boolean play(
+            Object target,
+            SerialClass.Level level,
+            Recording recording,
+            List<Validation> validations,
+            Set<Difference> renamed)
             throws IOException, ClassNotFoundException {
-        FormInput in = new FormInput(target, level, recording, validations);
+        FormInput in = new FormInput(target, level, recording, validations, renamed);
         Method readObject = level.readObject();
         try {
             if (target instanceof Externalizable external) {
@@ -147,6 +162,18 @@ final class FormInput extends ObjectInputStream {
 
     private void reportDropped(String name) {
         hasDroppedField = true;
+        List<String> successors = level.fields().stream()
+                .filter(each -> !fields.containsKey(each.getName())
+                        && EnumSerializer.formerNames(each).stream().noneMatch(fields::containsKey)
+                        && MethodType.methodType(each.getType())
+                                .wrap()
+                                .returnType()
+                                .isInstance(fields.get(name)))
+                .map(Field::getName)
+                .toList();
+        if (!successors.isEmpty()) {
+            renamed.add(Renames.rejection(level.name(), name, successors));
+        }
         if (REPORTED.add(level.name() + '.' + name)) {
             Environment.current().publish(RuntimeCode.RECOVERY_FORM_FIELD_DROPPED.with(level.name(), name));
         }

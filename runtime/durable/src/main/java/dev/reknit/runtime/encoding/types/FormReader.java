@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a library object from the output of a {@link FormWriter}. It instantiates allowed classes only. */
@@ -33,6 +34,10 @@ final class FormReader {
     private final List<@Nullable Object> embedded = new ArrayList<>();
 
     private final List<FormInput.Validation> validations = new ArrayList<>(0);
+
+    /** The rejections of the stored fields that may have been renamed. */
+    final Set<Difference> renamed = new LinkedHashSet<>(0);
+
     /** Cleared if a class leaves stored data unread, or lacks a stored value for a field. */
     private boolean isComplete = true;
 
@@ -154,7 +159,7 @@ final class FormReader {
         for (int i = 0; i < levels.size(); i++) {
             if (levels.get(i).name().equals(name)) {
                 initialize(object, levels.subList(Math.min(next, i), i));
-                isComplete &= FormInput.play(object, levels.get(i), recording, validations);
+                isComplete &= FormInput.play(object, levels.get(i), recording, validations, renamed);
                 return Math.max(next, i + 1);
             }
         }

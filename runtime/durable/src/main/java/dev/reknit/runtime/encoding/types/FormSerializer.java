@@ -126,6 +126,10 @@ public final class FormSerializer extends Serializer {
             Object result = Objects.requireNonNull(reader.read(target));
             if (!reader.isComplete()) {
                 from.graph().noteSkippedField();
+                from.graph()
+                        .stored()
+                        .classes()
+                        .forEach(each -> ResolvedClass.of(each).noteRenamed(this, reader.renamed));
             }
             if (hasCopied(result, contents)) {
                 from.graph().noteDiffersFromStored();

@@ -35,7 +35,7 @@ public final class Renames {
         ResolvedClass resolved = ResolvedClass.of(stored);
         FieldMapping mapping = resolved.mapping();
         if (mapping == null || mapping.unknown().length == 0) {
-            return List.of();
+            return resolved.renamedInForms();
         }
         Serializer now = resolved.serializer(types);
         if (!(now instanceof SaveableSerializer
@@ -61,16 +61,19 @@ public final class Renames {
                     .map(Shape.Field::name)
                     .toList();
             if (!successors.isEmpty()) {
-                String subject = stored.descriptor.name() + '.' + gone.name();
-                found.add(new Difference(
-                        Effect.REJECTED,
-                        subject,
-                        "No field reads the stored " + subject + ", and the class has gained "
-                                + String.join(", ", successors) + ". If the field was renamed, annotate it with"
-                                + " @FormerNames(\"" + gone.name() + "\")."));
+                found.add(rejection(stored.descriptor.name(), gone.name(), successors));
             }
         }
         return found;
+    }
+
+    static Difference rejection(String type, String gone, List<String> successors) {
+        String subject = type + '.' + gone;
+        return new Difference(
+                Effect.REJECTED,
+                subject,
+                "No field reads the stored " + subject + ", and the class has gained " + String.join(", ", successors)
+                        + ". If the field was renamed, annotate it with @FormerNames(\"" + gone + "\").");
     }
 
     /** The constructor supplies the key, so its field can be renamed without a loss. */

@@ -12,7 +12,9 @@ import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +31,14 @@ public final class ResolvedClass {
     /** The current fields that are no longer saved, by their stored field; null until needed. */
     private @Nullable Map<Shape.Field, Field> noLongerSaved;
 
-    /** The added fields that {@link #reportUnset} examines; null until needed. */
+    /** The added fields that {@link #unsetFields} examines; null until needed. */
     private @Nullable List<Field> addedFields;
 
     /** The constants of an enum that have been read, by their index in the descriptor; null before the first. */
     private @Nullable Object @Nullable [] constants;
+
+    /** The rejections of the fields that may have been renamed within the serialized forms of this class. */
+    private List<Difference> renamedInForms = List.of();
 
     private ResolvedClass(Descriptor descriptor) {
         this.descriptor = descriptor;
@@ -131,18 +136,43 @@ public final class ResolvedClass {
 
     /** Warns of the added fields that are unset in a recovered object because their initializers did not run. */
     public void reportUnset(Object made, StateTypes types) {
-        // Only a changed class that is saved field by field can have such fields.
-        if (mapping != null
-                && (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer)
-                && serializer.type() == made.getClass()) {
-            if (addedFields == null) {
-                addedFields = UnsavedFields.added(mapping, serializer, types);
-            }
-            UnsavedFields.reportUnset(addedFields, made);
+        if (mapping != null && isSavedByFields(made)) {
+            UnsavedFields.reportUnset(unsetFields(made, types), made);
             for (int each : mapping.unknown()) {
                 OmittedFields.checkCreated(made, unsaved(descriptor.fields().get(each)));
             }
         }
+    }
+
+    /** Returns the added fields whose initializers did not run, and which are null, 0 or false in an object. */
+    public List<Field> unsetFields(Object made, StateTypes types) {
+        if (mapping == null || !isSavedByFields(made)) {
+            return List.of();
+        }
+        if (addedFields == null) {
+            addedFields = UnsavedFields.added(mapping, serializer(types), types);
+        }
+        return addedFields.stream()
+                .filter(each -> UnsavedFields.isUnset(each, made))
+                .toList();
+    }
+
+    private boolean isSavedByFields(Object made) {
+        return (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer)
+                && serializer.type() == made.getClass();
+    }
+
+    /** Notes the findings of a serializer that has read a form, if it is the serializer of this class. */
+    void noteRenamed(Serializer reader, Set<Difference> found) {
+        if (serializer == reader && !renamedInForms.containsAll(found)) {
+            renamedInForms = Stream.concat(renamedInForms.stream(), found.stream())
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    List<Difference> renamedInForms() {
+        return renamedInForms;
     }
 
     /** Returns an enum constant by the index of its name in the descriptor. */

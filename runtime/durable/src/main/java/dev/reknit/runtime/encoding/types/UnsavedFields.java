@@ -86,22 +86,23 @@ public final class UnsavedFields {
         return IntStream.range(0, mapping.sources().length)
                 .filter(each -> mapping.sources()[each] < 0)
                 .mapToObj(serializer::field)
-                .filter(each -> !AddedFields.isInitialized(each, types))
+                .filter(each -> !AddedFields.isInitialized(each, serializer.type(), types))
                 .filter(UnsavedFields::mayHaveInitializer)
                 .toList();
     }
 
     /** Returns whether a constructor may set a field. Only a woven class lists those fields. */
     private static boolean mayHaveInitializer(Field field) {
-        Class<?> type = field.getDeclaringClass();
-        if (!Shape.isWoven(type)) {
-            return true;
-        }
-        String initialized = Objects.requireNonNullElse(constant(type, INITIALIZED), "");
-        return List.of(initialized.split(",", -1)).contains(field.getName());
+        return !Shape.isWoven(field.getDeclaringClass()) || isListed(field, INITIALIZED);
     }
 
-    /** Reports those of some fields that are null, 0 or false in an object, once for each class. */
+    /** Returns whether the weaver has listed a field in a constant of its class. */
+    static boolean isListed(Field field, String constant) {
+        String names = constant(field.getDeclaringClass(), constant);
+        return names != null && List.of(names.split(",", -1)).contains(field.getName());
+    }
+
+    /** Reports unset fields of an object, once for each class. */
     static void reportUnset(List<Field> fields, Object made) {
         // An instance of this class in the environment is the flag that silence sets.
         if (Environment.current().existingPart(UnsavedFields.class) != null) {
@@ -110,7 +111,7 @@ public final class UnsavedFields {
         Set<Field> reported = REPORTED.get(made.getClass());
         List<String> names = new ArrayList<>(0);
         for (Field each : fields) {
-            if (!reported.contains(each) && isDefault(each, Instances.get(each, made)) && reported.add(each)) {
+            if (reported.add(each)) {
                 names.add(each.getName());
             }
         }
@@ -119,6 +120,10 @@ public final class UnsavedFields {
                     .publish(RuntimeCode.RECOVERY_FIELDS_UNSET.with(
                             made.getClass().getName(), String.join(", ", names)));
         }
+    }
+
+    static boolean isUnset(Field field, Object holder) {
+        return isDefault(field, Instances.get(field, holder));
     }
 
     /** Returns whether a value is null, 0 or false, like the element of a new array of the field's type. */

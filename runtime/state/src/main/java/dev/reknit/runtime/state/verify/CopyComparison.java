@@ -28,17 +28,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The contents of two live objects are compared, or those of one object at two times.
  * </ul>
  *
- * <p>Two kinds of differences are ignored:
- *
- * <ul>
- *   <li>Values that a constructor sets through final fields, if recovery does not replace them. Recovery itself
- *       verifies those.
- *   <li>The caches of library objects: transient fields that are null in one copy, and all internals of objects that
- *       have the same <i>summary</i>, their hash code and text. Application objects within those caches are still
- *       compared.
- * </ul>
- *
- * <p>Each {@code compare} method returns a difference, which ends the walk, or null to continue.
+ * <p>The caches of library objects are ignored: transient fields that are null in one copy, and all internals of objects
+ * that have the same <i>summary</i>, their hash code and text. Application objects within those caches are still
+ * compared.
  */
 public final class CopyComparison {
     /** Whether both copies are of the same objects, before a call and after its rollback. */
@@ -78,18 +70,13 @@ public final class CopyComparison {
     /** Returns null if the copies are equal. */
     public static @Nullable Difference of(DeepCopy actual, DeepCopy expected, boolean inPlace) {
         return new CopyComparison(inPlace, /* transients= */ null, /* outer= */ null)
-                .findDifference(NodePair.ofRoots(actual, expected, /* keepsFinals= */ false));
+                .findDifference(NodePair.ofRoots(actual, expected));
     }
 
-    /**
-     * Returns null if a restart would lose nothing.
-     *
-     * @param keepsFinals whether final fields keep the values that the constructor assigns
-     */
-    public static @Nullable Difference ofRestart(
-            DeepCopy live, DeepCopy decoded, LostTransients transients, boolean keepsFinals) {
+    /** Returns null if a restart would lose nothing. */
+    public static @Nullable Difference ofRestart(DeepCopy live, DeepCopy decoded, LostTransients transients) {
         return new CopyComparison(/* inPlace= */ false, transients, /* outer= */ null)
-                .findDifference(NodePair.ofRoots(live, decoded, keepsFinals));
+                .findDifference(NodePair.ofRoots(live, decoded));
     }
 
     /** Returns a comparison that assumes the pairs visited here to be equal, and leaves this one unchanged. */
@@ -227,7 +214,7 @@ public final class CopyComparison {
                 // The node of a map's entry has no object, and the two fields key and value.
                 boolean isValueOfEntry = actual.object == null && i == 1;
                 String step = isValueOfEntry ? "" : "." + field.name(); // The path shows a map's value as [key].
-                queue(pair.child(step, field.node(), other, field.isFinal()));
+                queue(pair.child(step, field.node(), other));
             }
         }
     }
@@ -238,7 +225,7 @@ public final class CopyComparison {
     }
 
     private static @Nullable Difference unlessIgnored(NodePair pair, String actual, String expected) {
-        if (pair.mayDiffer()) {
+        if (pair.internal()) {
             return null;
         }
         String other = actual.equals(expected) ? "another one" : expected;

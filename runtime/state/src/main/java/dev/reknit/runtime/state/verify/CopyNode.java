@@ -100,7 +100,7 @@ final class CopyNode {
         return object instanceof Marked || (isApplicationObject && number != 0 && !(object instanceof Record));
     }
 
-    /** Returns whether recovery fills this object if a final field holds it, instead of leaving it as constructed. */
+    /** Returns whether recovery fills this object if a final field holds it, instead of replacing it. */
     boolean isMutable() {
         if (object == null || kind == Kind.VALUE) {
             return object != null && CopyRules.isCopied(object);

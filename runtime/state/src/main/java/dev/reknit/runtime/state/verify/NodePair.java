@@ -7,12 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Two nodes that a {@link CopyComparison} compares, one from each {@link DeepCopy}, and the path that leads to them.
- * Three flags pass down that path, and decide whether a difference at its end counts:
+ * Two flags pass down that path, and decide whether a difference at its end counts:
  *
  * <ul>
- *   <li>{@code behindFinals}: the path has only final fields and elements of immutable collections, and recovery does
- *       not replace the final fields of the root. A field such as {@code final long created} then has the value from
- *       the new constructor call, so it may differ.
  *   <li>{@code internal}: the nodes are inside a <i>library object</i>, whose caches and layout may differ. That begins
  *       at two library objects with the same {@code summary}, their hash code and text. It ends at an <i>application
  *       object</i> that the library holds, which must be equal again.
@@ -24,42 +21,34 @@ import org.jspecify.annotations.Nullable;
  * @param step the last step of the path, such as {@code .name} or {@code [3]}
  */
 record NodePair(
-        @Nullable NodePair parent,
-        String step,
-        CopyNode actual,
-        CopyNode expected,
-        boolean behindFinals,
-        boolean internal,
-        boolean guessed) {
+        @Nullable NodePair parent, String step, CopyNode actual, CopyNode expected, boolean internal, boolean guessed) {
 
-    /** Pairs the roots. {@code keepsFinals} says whether recovery leaves their final fields as constructed. */
-    static NodePair ofRoots(DeepCopy actual, DeepCopy expected, boolean keepsFinals) {
+    static NodePair ofRoots(DeepCopy actual, DeepCopy expected) {
         String name = actual.root().getClass().getSimpleName();
-        return new NodePair(
-                null, name, actual.top(), expected.top(), keepsFinals, /* internal= */ false, /* guessed= */ false);
+        return new NodePair(null, name, actual.top(), expected.top(), /* internal= */ false, /* guessed= */ false);
     }
 
     /** Pairs the actual element at an index with an expected element. */
     NodePair element(int index, CopyNode expectedElement) {
         CopyNode element = actual.elements.get(index);
         String name = actual.kind == Kind.MAP ? element.entryKey().describeAsKey() : String.valueOf(index);
-        return child("[" + name + "]", element, expectedElement, /* isFinalStep= */ !actual.isMutable());
+        return child("[" + name + "]", element, expectedElement);
     }
 
-    /** Pairs two fields or elements of these nodes. {@code isFinalStep} says whether they cannot be reassigned. */
-    NodePair child(String name, CopyNode one, CopyNode other, boolean isFinalStep) {
+    /** Pairs two fields or elements of these nodes. */
+    NodePair child(String name, CopyNode one, CopyNode other) {
         boolean staysInternal = internal && !one.isApplicationObject;
         boolean haveEqualSummaries = one.summary != null && one.summary.equals(other.summary);
         boolean isInternal = staysInternal || haveEqualSummaries;
-        return new NodePair(this, name, one, other, behindFinals && isFinalStep, isInternal, guessed);
+        return new NodePair(this, name, one, other, isInternal, guessed);
     }
 
     NodePair asInternal() {
-        return new NodePair(parent, step, actual, expected, behindFinals, /* internal= */ true, guessed);
+        return new NodePair(parent, step, actual, expected, /* internal= */ true, guessed);
     }
 
     NodePair asGuess() {
-        return new NodePair(parent, step, actual, expected, behindFinals, internal, /* guessed= */ true);
+        return new NodePair(parent, step, actual, expected, internal, /* guessed= */ true);
     }
 
     /**
@@ -69,7 +58,7 @@ record NodePair(
     NodePair applicationElements() {
         CopyNode one = setOfApplicationObjects(actual);
         CopyNode other = setOfApplicationObjects(expected);
-        return new NodePair(parent, step, one, other, behindFinals, /* internal= */ false, guessed);
+        return new NodePair(parent, step, one, other, /* internal= */ false, guessed);
     }
 
     private static CopyNode setOfApplicationObjects(CopyNode array) {
@@ -77,16 +66,6 @@ record NodePair(
         bag.kind = Kind.SET;
         array.elements.stream().filter(each -> each.isApplicationObject).forEach(bag.elements::add);
         return bag;
-    }
-
-    /** Returns whether these nodes are a library's internals, or values that recovery leaves as constructed. */
-    boolean mayDiffer() {
-        return internal || (behindFinals && !isFilledByRecovery());
-    }
-
-    /** Recovery fills the root, and the mutable objects in final fields, with their saved contents. */
-    private boolean isFilledByRecovery() {
-        return parent == null || actual.isMutable();
     }
 
     String path() {

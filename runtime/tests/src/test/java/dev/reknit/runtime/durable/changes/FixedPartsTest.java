@@ -1,13 +1,11 @@
 package dev.reknit.runtime.durable.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
-import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.StoreCode;
@@ -19,23 +17,25 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A final field of a durable object refers to an immutable container with mutable contents.
  *
  * <p>Recovery loads the saved values into the contents that the constructor has created, so it must match them with the
- * saved ones. It fails if the match is ambiguous.
+ * saved ones. If the match is ambiguous, the saved contents replace them.
  */
 class FixedPartsTest {
     /** The seed of a crash that loses all data that was not fsynced. */
@@ -93,7 +93,11 @@ class FixedPartsTest {
         }
     }
 
-    @Checkpointed(name = "holder", journal = JournalMode.CALLS, onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(
+            name = "holder",
+            recoverFinals = true,
+            journal = JournalMode.CALLS,
+            onDivergence = OnDivergence.REFUSE)
     static final class Holder {
         private final Object part;
 
@@ -203,38 +207,51 @@ class FixedPartsTest {
         }
     }
 
-    private void assertRefused(Supplier<Object> part) {
+    /** The constructed objects are discarded, with a warning, and the field has the saved ones. */
+    private void assertReplaced(Supplier<Object> saved, Supplier<Object> constructed) {
+        List<Long> before;
         try (World ignored = new World(disk)) {
-            assertThatThrownBy(() -> new Holder(part))
-                    .isInstanceOf(StateRecoveryException.class)
-                    .hasMessageContaining("it is ambiguous which of its elements is the")
-                    .hasMessageContaining("Make the field not final");
+            before = new Holder(saved).add(1);
+        }
+        try (World world = new World(disk)) {
+            assertThat(new Holder(constructed).add(0)).containsExactlyInAnyOrderElementsOf(before);
+            assertThat(world.value(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, "field"))
+                    .endsWith("Holder.part");
         }
     }
 
     @Test
-    void listOfAnotherLength_isRejected() {
-        save(() -> List.of(new Counter(), new Counter()));
-        assertRefused(() -> List.of(new Counter()));
-        assertRefused(() -> List.of(new Counter(), new Counter(), new Counter()));
+    void listOfAnotherLength_isReplaced() {
+        assertReplaced(() -> List.of(new Counter(), new Counter()), () -> List.of(new Counter()));
     }
 
     @Test
-    void mapWithoutTheKey_isRejected() {
-        save(() -> Map.of("a", new Counter(), "b", new Counter()));
-        assertRefused(() -> Map.of("a", new Counter(), "c", new Counter()));
+    void setOfIndistinguishableElements_isReplaced() {
+        assertReplaced(() -> Set.of(new Counter(), new Counter()), () -> Set.of(new Counter(), new Counter()));
     }
 
     @Test
-    void setOfIndistinguishableElements_isRejected() {
-        save(() -> Set.of(new Counter(), new Counter()));
-        assertRefused(() -> Set.of(new Counter(), new Counter()));
+    void asListOfAnotherLength_isReplaced() {
+        assertReplaced(() -> Arrays.asList(0L), () -> Arrays.asList(0L, 0L));
     }
 
-    @Test
-    void setWithoutTheElement_isRejected() {
-        save(() -> Set.of(new Named("a"), new Named("b")));
-        assertRefused(() -> Set.of(new Named("a"), new Named("c")));
+    @ParameterizedTest
+    @ValueSource(ints = {257, 5_000})
+    void largeSet_keepsItsConstructedElements(int size) {
+        for (long run = 0; run < 2; run++) {
+            List<Named> seats = IntStream.range(0, size)
+                    .mapToObj(each -> new Named("seat " + each))
+                    .toList();
+            try (World ignored = new World(disk)) {
+                Holder holder = new Holder(() -> Set.copyOf(seats));
+                assertThat(holder.part).isEqualTo(Set.copyOf(seats));
+                for (int i = 0; i < size; i++) {
+                    assertThat(seats.get(i).counter.count).isEqualTo(run * i);
+                    seats.get(i).counter.count += i;
+                }
+                Checkpoints.checkpoint(holder);
+            }
+        }
     }
 
     @Test
@@ -258,10 +275,10 @@ class FixedPartsTest {
     }
 
     @Test
-    void deeplyImmutableValue_keepsWhatTheConstructorAssigned() {
-        save(() -> List.of(new Rule(), Set.of(new Rule(), new Rule())));
+    void deeplyImmutableValue_getsTheSavedValue() {
+        save(() -> List.of("old", Set.of(1, 2)));
         try (World world = new World(disk)) {
-            assertThat(new Holder(() -> List.of("new")).part).isEqualTo(List.of("new"));
+            assertThat(new Holder(() -> List.of("new")).part).isEqualTo(List.of("old", Set.of(1, 2)));
             assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
         }
     }
@@ -269,48 +286,26 @@ class FixedPartsTest {
     record Renamed(String name, Object first, int size, Object second) {}
 
     @Test
-    void recordOfAnotherClass_isReported_andItsChangesAreSaved() {
-        assertReportedAndSaved(
-                () -> new Pair("a", new Counter(), 0, ""),
-                counter -> new Renamed("a", counter, 0, ""),
-                Pair.class.getName());
+    void recordOfAnotherClass_getsTheSavedValue_andItsChangesAreSaved() {
+        assertRecoveredAndSaved(
+                () -> new Pair("a", new Counter(), 0, ""), () -> new Renamed("a", new Counter(), 0, ""));
     }
 
     @Test
-    void immutableListForAMutableOne_isReported_andItsChangesAreSaved() {
-        assertReportedAndSaved(() -> new ArrayList<>(List.of(new Counter())), List::of, "java.util.ArrayList");
+    void immutableListForAMutableOne_getsTheSavedValue_andItsChangesAreSaved() {
+        assertRecoveredAndSaved(() -> new LinkedList<>(List.of(new Counter())), () -> List.of(new Counter()));
     }
 
     @Test
-    void immutableListForAnAsList_isReported_andItsChangesAreSaved() {
-        assertReportedAndSaved(() -> Arrays.asList(new Counter()), List::of, "asList");
+    void mapWithoutTheKey_getsTheSavedValue_andItsChangesAreSaved() {
+        assertRecoveredAndSaved(() -> Map.of("a", new Counter(), "b", ""), () -> Map.of("c", new Counter(), "b", ""));
     }
 
-    private void assertReportedAndSaved(Supplier<Object> former, Function<Counter, Object> next, String savedClass) {
-        save(former);
-        try (World world = new World(disk)) {
-            Counter counter = new Counter();
-            Holder holder = new Holder(() -> next.apply(counter));
-            assertThat(world.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
-                    .contains(savedClass);
-            counter.count = 7;
-            Checkpoints.checkpoint(holder);
-        }
-        try (World world = new World(disk)) {
-            Counter counter = new Counter();
-            assertThat(new Holder(() -> next.apply(counter)).part).isNotNull();
-            assertThat(counter.count).isEqualTo(7);
-            assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
-        }
-    }
-
-    @Test
-    void asListOfAnotherLength_keepsTheNewListAndIsReported() {
-        save(() -> Arrays.asList("red"));
-        try (World world = new World(disk)) {
-            assertThat(new Holder(() -> Arrays.asList("red", "green")).part).isEqualTo(List.of("red", "green"));
-            assertThat(world.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
-                    .contains("a list of Arrays.asList");
+    private void assertRecoveredAndSaved(Supplier<Object> former, Supplier<Object> next) {
+        for (long run = 1; run <= 3; run++) {
+            try (World ignored = new World(disk)) {
+                assertThat(new Holder(run == 1 ? former : next).add(1)).containsExactly(run);
+            }
         }
     }
 }

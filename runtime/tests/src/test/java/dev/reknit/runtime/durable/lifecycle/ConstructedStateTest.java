@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The next process may pass different constructor arguments. State that is not recovered unchanged is reported. */
+/** The next process may pass different constructor arguments. The saved state takes their place. */
 @Timeout(30)
 class ConstructedStateTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -77,7 +77,7 @@ class ConstructedStateTest {
         }
     }
 
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     static final class Ticket {
         private final UUID id = UUID.randomUUID();
         private final int seat;
@@ -148,19 +148,18 @@ class ConstructedStateTest {
     }
 
     @Test
-    void finalFieldsThatDifferFromTheSavedValues_areReported() {
+    void finalFields_getTheSavedValues() {
         World world = new World(disk);
         Ticket first = new Ticket(1, "A");
         first.punch();
         world.crash(disk, 0);
 
         try (World next = new World(disk)) {
-            Ticket second = new Ticket(2, "A");
+            Ticket second = new Ticket(2, "B");
             assertThat(second.note.count).isEqualTo(1);
             assertThat(second.id).isEqualTo(first.id);
-            assertThat(next.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
-                    .contains("Ticket.seat")
-                    .doesNotContain("Ticket.id", "Ticket.hall");
+            assertThat(second.hall + second.seat).isEqualTo("A1");
+            assertThat(next.events(StoreEvent.Noticed.class)).isEmpty();
         }
     }
 

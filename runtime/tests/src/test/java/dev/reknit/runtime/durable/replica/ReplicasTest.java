@@ -214,7 +214,7 @@ class ReplicasTest {
         }
     }
 
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     @Redundant(strategy = Strategy.VOTE)
     static final class Notes {
         @Key
