@@ -9,7 +9,8 @@ import java.time.temporal.ChronoUnit;
 
 /**
  * Runs one attempt at a time of all methods with the same lock name, in all processes that share a lock store: a folder,
- * a database, a quorum or a cluster.
+ * a database, a quorum or a cluster. Unless a store of durable objects is in a database or cluster, set
+ * {@code reknit.locks.type}; otherwise the call throws {@link RefusedCallException}.
  *
  * <pre>{@code
  * @Locked("invoices")

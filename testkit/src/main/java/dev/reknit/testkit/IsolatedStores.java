@@ -42,7 +42,7 @@ public final class IsolatedStores
      * Returns whether a test gets isolated stores. Spring tests never do: Spring caches its beans beyond a test, so
      * their stores have to stay open.
      */
-    static boolean isEnabled(ExtensionContext context) {
+    private static boolean isEnabled(ExtensionContext context) {
         for (Class<?> each = context.getRequiredTestClass(); each != null; each = each.getEnclosingClass()) {
             if (AnnotationSupport.findRepeatableAnnotations(each, ExtendWith.class).stream()
                     .flatMap(extensions -> Stream.of(extensions.value()))
@@ -93,7 +93,7 @@ public final class IsolatedStores
         Environment.Binding binding =
                 isSet(context, "junit.jupiter.execution.parallel.enabled") ? bindOwn() : switchParts();
         Environment environment = Environment.current();
-        TemporaryStores stores = new TemporaryStores(environment);
+        TemporaryStores stores = new TemporaryStores(environment, any -> false);
         OPEN.get().push(new Isolation(owner, () -> {
             try (binding;
                     stores) {

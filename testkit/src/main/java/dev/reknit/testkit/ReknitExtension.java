@@ -32,9 +32,6 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
         context.getStore(NAMESPACE).put(Session.class, session);
         settings.filter(each -> each.verify() || !each.fallbackComparisons())
                 .ifPresent(each -> session.verify(each.fallbackComparisons()));
-        if (IsolatedStores.isEnabled(context)) {
-            session.isolateStores();
-        }
     }
 
     @Override

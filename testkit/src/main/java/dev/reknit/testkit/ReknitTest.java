@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * (the one that jitter is drawn from) as parameters. The environment is that of the test's thread and of the threads it
  * creates, so tests may run in parallel; a pool that is older than the test does not see it.
  *
+ * <p>Stores are temporary folders and locks are in memory, unless the test sets a location by
+ * {@code Reknit.configuration().set} or a system property. The application's backup and shipping targets are not used.
+ *
  * <p>On a test method, it replaces the annotation of the class. Subclasses and {@code @Nested} classes inherit it.
  */
 @Documented

@@ -113,7 +113,7 @@ public final class SavedStore {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Folder files = RecoveryCheck.pin(folder);
                 Environment.Binding isolated = environment.bind();
-                TemporaryStores stores = new TemporaryStores(environment)) {
+                TemporaryStores stores = new TemporaryStores(environment, any -> false)) {
             try {
                 new RecoveryTrial(all, factories, name, report).run(files, stores.folder(name), keys);
             } finally {

@@ -8,6 +8,7 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.States;
+import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.state.Verification;
@@ -43,7 +44,7 @@ final class Session {
     private final Chaos chaos;
     private final Breakers breakers;
     private final Environment.Binding binding;
-    private @Nullable TemporaryStores stores;
+    private final TemporaryStores stores;
     private Environment.@Nullable Binding verification;
 
     private Session(VirtualTime time, long seed) {
@@ -71,6 +72,7 @@ final class Session {
                 return chaos.ofMembers(method, type);
             }
         });
+        stores = new TemporaryStores(environment, Setting::isOfJvm);
         binding = environment.bind();
     }
 
@@ -84,13 +86,9 @@ final class Session {
         chaos.end();
         try (binding;
                 Environment.Binding verifying = verification;
-                TemporaryStores temporary = stores) {
+                stores) {
             Reknit.shutdown(environment);
         }
-    }
-
-    void isolateStores() {
-        stores = new TemporaryStores(environment);
     }
 
     void verify(boolean withFallbacks) {

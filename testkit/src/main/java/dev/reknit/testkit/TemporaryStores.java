@@ -1,7 +1,10 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.internal.FileOperations;
+import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.store.StoreRedirection;
 import dev.reknit.runtime.store.Stores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,16 +13,23 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Redirects the stores of an environment to a temporary folder, which is created on first use. Thread-safe. */
+/**
+ * Redirects the stores of an environment to temporary folders, which are created on first use, and keeps its locks in
+ * memory. Thread-safe.
+ */
 final class TemporaryStores implements AutoCloseable {
     private final Stores stores;
     private final Map<String, Path> folders = new ConcurrentHashMap<>();
 
-    TemporaryStores(Environment environment) {
+    /** Redirects all stores and locks, except those whose location is among the test's own settings. */
+    TemporaryStores(Environment environment, Predicate<Setting> isOfTest) {
         stores = Stores.of(environment);
-        stores.redirect(settings -> folder(settings.name()));
+        stores.redirect(new StoreRedirection(
+                isOfTest, (name, settings) -> true, this::folder));
+        LeaseRegistry.of(environment).isolate(isOfTest);
     }
 
     Path folder(String store) {

@@ -66,8 +66,15 @@ class IsolatedStoresTest {
     }
 
     @Test
+    void reknitTests_haveTheirOwnStoresWithoutTheParameter() {
+        run(false, false, Virtual.class);
+
+        assertThat(FOLDERS).hasSize(2).allMatch(Files::notExists).doesNotContain(Path.of("reknit-store"));
+    }
+
+    @Test
     void autodetectionAlone_changesNothing() {
-        run(false, false, PerClass.class, Virtual.class);
+        run(false, false, PerClass.class);
 
         assertThat(FOLDERS).containsExactly(Path.of("reknit-store"));
     }
@@ -176,10 +183,10 @@ class IsolatedStoresTest {
         }
     }
 
-    @ReknitTest
     static class WithTargets {
         @Test
-        void backupAndShippingTargets_areIgnored(Environment environment, @TempDir Path real) {
+        void backupAndShippingTargets_areIgnored(@TempDir Path real) {
+            Environment environment = Environment.current();
             for (String each : List.of("backup.to", "ship.to")) {
                 environment.configuration().set("reknit.store.default." + each, real.toString());
                 assertThat(Stores.of(environment).settings(Stores.DEFAULT, null).textOfPart(each))
@@ -189,6 +196,8 @@ class IsolatedStoresTest {
             Stores.of(environment).named(Stores.DEFAULT);
 
             assertThat(real).isEmptyDirectory();
+            List.of("backup.to", "ship.to")
+                    .forEach(each -> environment.configuration().remove("reknit.store.default." + each));
         }
     }
 

@@ -20,6 +20,7 @@ import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreRedirection;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.runtime.time.SystemTime;
@@ -110,10 +111,10 @@ public final class CheckCommand implements Callable<Integer> {
     private void checkApart(ApplicationClasses build, CheckReport report, Path scratch) throws IOException {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         Durables.of(environment).detach();
-        Stores.of(environment).redirect(settings -> {
-            throw new IllegalStateException("reknit check lets no application code open the store " + settings.name()
+        Stores.of(environment).redirect(new StoreRedirection(any -> false, (name, settings) -> false, name -> {
+            throw new IllegalStateException("reknit check lets no application code open the store " + name
                     + "; move that out of the static initializer");
-        });
+        }));
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(build); // Codecs are found through it.
         try (Environment.Binding ignored = environment.bind();

@@ -56,26 +56,11 @@ public enum ClusterCode implements Condition {
     CLUSTER_CREDENTIALS_RELOADED(INFO, "TLS credentials reloaded", "", ""),
     CLUSTER_CREDENTIALS_INVALID(WARN, "TLS credentials cannot be reloaded, keeping the previous ones", "reason", ""),
     CLUSTER_CERTIFICATE_EXPIRING(WARN, "TLS certificate expires soon or has expired", "subject expires", ""),
-    CLUSTER_UNAUTHENTICATED(
-            WARN,
-            "cluster port accepts unauthenticated connections",
-            "address setting",
-            "set the property; anyone who reaches the port can read and change all objects"),
-    CLUSTER_FILES_UNENCRYPTED(
-            WARN,
-            "encryption covers backups, but not the Raft log and snapshots",
-            "folder",
-            "keep the folder on an encrypted disk"),
     CLUSTER_MEMBER_LIST_IGNORED(
             WARN,
             "configured members differ from the recorded ones, which apply",
             "configured recorded",
             "update the list, or change the membership with reknit cluster; if all addresses have changed, use reknit recover"),
-    CLUSTER_RUNS_ALONE(
-            ERROR,
-            "store not opened, it has cluster settings but would run alone",
-            "setting",
-            "set the property, or set the type to folder"),
     CLUSTER_OUTCOME_DIFFERS(
             WARN,
             "member computes another outcome than the recorded one, which applies",

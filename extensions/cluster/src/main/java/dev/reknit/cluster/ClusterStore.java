@@ -183,7 +183,6 @@ final class ClusterStore implements ReplicatedStore {
             close();
             throw failure;
         }
-        settings.warnings().forEach(monitor::reportProblem);
         monitor.watch(state, health::isHealthy, health::isReady);
         environment.states().replaceNamed(settings.name(), Cluster.class, cluster);
         environment.shown(Cluster.class);

@@ -3,7 +3,6 @@ package dev.reknit.cluster;
 import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.config.Tls;
 import dev.reknit.cluster.internal.raft.OfflineMember;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStoreProvider;
 import dev.reknit.runtime.store.MemberContents;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -42,6 +41,7 @@ public final class ClusterStoreProvider implements StoreProvider {
 
     @Override
     public Store open(StoreSettings settings) {
+        ClusterSettings.checkIsMeantToRunAlone(settings);
         return alone.open(settings);
     }
 
@@ -51,18 +51,8 @@ public final class ClusterStoreProvider implements StoreProvider {
     }
 
     @Override
-    public void reportIgnored(StoreSettings settings, Environment environment) {
-        String missing = ClusterSettings.aloneByMistake(settings);
-        if (missing != null) {
-            environment.publish(new ClusterEvent.Troubled(
-                    settings.name(),
-                    settings.text("member", ""),
-                    ClusterCode.CLUSTER_RUNS_ALONE.with(missing).text()));
-            throw new IllegalArgumentException("Store " + settings.name()
-                    + " has the settings of a cluster member, but would acknowledge calls alone. Set " + missing
-                    + (missing.endsWith(".type") ? " to cluster" : " to a list of all members, including this one")
-                    + ", or set the type to folder to run alone");
-        }
+    public @Nullable String locationIfNew(StoreSettings settings) {
+        return alone.locationIfNew(settings);
     }
 
     @Override

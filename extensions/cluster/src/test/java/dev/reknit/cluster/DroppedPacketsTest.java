@@ -63,6 +63,8 @@ class DroppedPacketsTest {
                             each,
                             hosts.members(),
                             folder,
+                            "secret",
+                            "none",
                             "electionTimeout",
                             "1s",
                             "timeout",

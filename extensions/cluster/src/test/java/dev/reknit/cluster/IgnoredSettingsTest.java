@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.NoQuorumException;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.runtime.store.StoreSettings;
+import dev.reknit.runtime.store.Stores;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +50,42 @@ class IgnoredSettingsTest {
         }
     }
 
+    @Test
+    void memberOnANetworkWithoutASecret_doesNotStart() throws Exception {
+        // Only the settings are read, so nothing binds or contacts these addresses.
+        try (TestMember member = new TestMember("a", "a=192.0.2.1:7000,b=192.0.2.2:7000", folder)) {
+            assertThatThrownBy(() -> ClusterSettings.of(settings(member)))
+                    .hasMessageContaining("reknit.store.default.secret");
+
+            member.set("secret", "none");
+            assertThat(ClusterSettings.of(settings(member)).tls()).isNull();
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void encryptionThatWouldNotCoverTheLog_needsAnEncryptedVolume(@TempDir Path elsewhere) throws Exception {
+        Path keys = Files.writeString(
+                Files.createTempFile(elsewhere, "keys", ""),
+                "one = " + Base64.getEncoder().encodeToString(new byte[32]));
+        try (TestMember alone = TestMember.alone(folder).set("encryption", "file:" + keys)) {
+            assertThat(alone.make(Stock.class, "Inventory", "one").put("bolt", 1))
+                    .isEqualTo(1);
+        }
+        try (TestMember member =
+                new TestMember("a", TestMember.members("a", "b"), folder).set("encryption", "file:" + keys)) {
+            assertThatThrownBy(member::start).hasStackTraceContaining("reknit.store.default.encryptedVolume = on");
+            assertThat(folder).isDirectoryNotContaining("glob:**/replica-*");
+
+            member.set("encryptedVolume", "on");
+            assertThat(ClusterSettings.of(settings(member)).files().keys()).isNotNull();
+        }
+    }
+
+    private static StoreSettings settings(TestMember member) {
+        return Stores.of(member.environment()).settings(Stores.DEFAULT, null);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -71,7 +112,6 @@ class IgnoredSettingsTest {
                 assertThatThrownBy(() -> member.make(Stock.class, "Inventory", "one"))
                         .rootCause()
                         .hasMessageContainingAll("reknit.store.default." + property, "to folder to run alone");
-                assertThat(member.events(ClusterCode.CLUSTER_RUNS_ALONE)).isNotEmpty();
                 assertThat(folder).isEmptyDirectory();
             }
         }

@@ -57,6 +57,16 @@ public final class JdbcStoreProvider implements StoreProvider {
     }
 
     @Override
+    public @Nullable String locationIfNew(StoreSettings settings) {
+        if (exists(settings)) {
+            return null;
+        }
+        try (Database database = connect(settings, millis(settings, LEASE, Durations.LEASE))) {
+            return JdbcFolder.place(database, name(settings));
+        }
+    }
+
+    @Override
     public boolean exists(StoreSettings settings) {
         try (Database database = connect(settings, millis(settings, LEASE, Durations.LEASE))) {
             String lease = JdbcFolder.prefixed(name(settings));

@@ -64,7 +64,6 @@ public final class ReknitApplication
     private Settings settings = new Settings(List.of(), Resilience4jCloud.DEFAULTS, List.of());
     private volatile boolean running;
     private volatile EarlyPlans plans = EarlyPlans.NONE;
-    private @Nullable TestStores testStores;
 
     /** Null for an auxiliary context, such as Spring Cloud's bootstrap context. */
     private @Nullable ContextLifecycle lifecycle;
@@ -79,7 +78,7 @@ public final class ReknitApplication
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         StateArtifacts.check(context);
-        testStores = beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
+        TestStores testStores = beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
         if (testStores != null || beans.containsBeanDefinition(WeavingCheck.BEAN)) {
             lifecycle = new ContextLifecycle(context, testStores, this::activate);
         }
@@ -106,6 +105,7 @@ public final class ReknitApplication
                         .getProperty(EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, Boolean.class, true)) {
             ConfiguredNames names = new ConfiguredNames(checked.all, context);
             names.startStores();
+            names.startLocks();
             names.reportUnusedConfigurations();
         }
     }
@@ -116,12 +116,7 @@ public final class ReknitApplication
         read.removeIf(HttpSettings::isOfStarter);
         Resilience4jSettings.Imported imported = Resilience4jSettings.read(context, List.copyOf(read), warnings);
         read.addAll(imported.all());
-        return new Settings(
-                testStores == null
-                        ? read
-                        : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader()),
-                imported.cloud(),
-                http);
+        return new Settings(read, imported.cloud(), http);
     }
 
     private void takeOver(Settings next) {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -190,7 +191,10 @@ class AnnotationMatrixTest {
 
     @BeforeAll
     static void start() {
-        context = new AnnotationConfigApplicationContext(Application.class);
+        context = new AnnotationConfigApplicationContext();
+        TestPropertyValues.of("reknit.locks.type=folder").applyTo(context);
+        context.register(Application.class);
+        context.refresh();
         jdbc = context.getBean(JdbcTemplate.class);
     }
 

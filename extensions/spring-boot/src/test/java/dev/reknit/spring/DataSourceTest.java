@@ -29,6 +29,7 @@ class DataSourceTest {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withUserConfiguration(Application.class)
+            .withPropertyValues("reknit.locks.type=folder")
             .withBean(
                     "pool",
                     DataSource.class,

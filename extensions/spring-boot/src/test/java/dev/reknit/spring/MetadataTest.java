@@ -81,7 +81,7 @@ class MetadataTest {
                 MAP,
                 "Stores of durable objects by name: folder, encryption, on-failure and others.",
                 null);
-        add("reknit.locks.type", String.class.getName(), "Where locks are: folder, jdbc, or another type.", "folder");
+        add("reknit.locks.type", String.class.getName(), "Where locks are: folder, jdbc, or another type.", null);
         add("reknit.locks.folder", String.class.getName(), "The folder of locks.", null);
         add("reknit.metrics.enabled", Boolean.class.getName(), "Whether metrics are exported.", true);
         add("reknit.metrics.successes", Boolean.class.getName(), "Whether calls that succeed at once count.", true);

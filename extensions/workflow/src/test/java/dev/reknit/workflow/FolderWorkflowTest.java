@@ -7,6 +7,7 @@ import dev.reknit.Key;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.StoreRedirection;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.workflow.internal.Engines;
@@ -37,7 +38,7 @@ class FolderWorkflowTest extends WorkflowSuite {
     @Override
     protected Environment environment() {
         Environment environment = new Environment(time, time, new Random(1));
-        Stores.of(environment).redirect(settings -> folder.resolve(settings.name()));
+        Stores.of(environment).redirect(new StoreRedirection(any -> false, (name, settings) -> false, folder::resolve));
         return environment;
     }
 

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * input that is not recorded, or a repeated side effect, changes the data that is shown.
  */
 final class ReplayMistakes {
+    private static final String LOCKS = Mistake.option("-Dreknit.locks.type=folder");
     private static final String CALLS = "@Checkpointed(journal = JournalMode.CALLS)";
     private static final String REPLICATED = "@Replicated @Checkpointed";
     private static final String ADD = COUNT + "@Journaled int add(int more) { return n += more; } ";
@@ -161,8 +162,8 @@ final class ReplayMistakes {
                             plain("@LeaderOnly(\"Self\") int step() { return 1; }"),
                             "ERROR|make it void, or use @Locked",
                             "1",
-                            plain(COUNT + "@LeaderOnly(\"Self\") void step() { n++; }"),
-                            plain(COUNT + "@Locked(\"Self\") int step() { return ++n; }")),
+                            LOCKS + plain(COUNT + "@LeaderOnly(\"Self\") void step() { n++; }"),
+                            LOCKS + plain(COUNT + "@Locked(\"Self\") int step() { return ++n; }")),
                     of(
                             "ReplicatedAlone",
                             "@Replicated " + plain(COUNT),

@@ -16,11 +16,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A rolling upgrade of a cluster loses and repeats no call. The test kills and replaces one member of the last
@@ -39,6 +40,8 @@ class RollingUpgradeTest {
     private final AtomicLong requests = new AtomicLong();
     private final List<Integer> ports = Setup.freePorts();
 
+    private boolean hasSecret;
+
     @TempDir
     Path folder;
 
@@ -49,8 +52,10 @@ class RollingUpgradeTest {
         members.values().forEach(Application::close);
     }
 
-    @Test
-    void upgradeUnderLoad_losesAndRepeatsNothing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void upgradeUnderLoad_losesAndRepeatsNothing(boolean withSecret) throws Exception {
+        hasSecret = withSecret;
         Files.writeString(folder.resolve("secret"), "s".repeat(32));
         for (String each : NAMES) {
             start(System.getProperty("releasedClassPath"), each);
@@ -129,8 +134,12 @@ class RollingUpgradeTest {
 
     private void start(String classPath, String name) throws IOException {
         List<String> settings = new ArrayList<>(List.of(Setup.member(name, ports)));
-        // Each release must accept the certificate that the other derives from the secret.
-        settings.add("store.default.secret=file:" + folder.resolve("secret"));
+        if (hasSecret) {
+            // Each release must accept the certificate that the other derives from the secret.
+            settings.add("store.default.secret=file:" + folder.resolve("secret"));
+        } else if (classPath.equals(Release.THIS_BUILD)) {
+            settings.add("store.default.secret=none"); // As the upgrade guide says.
+        }
         members.put(name, new Application(classPath, folder, settings.toArray(String[]::new)));
         members.get(name).send("sessions");
     }

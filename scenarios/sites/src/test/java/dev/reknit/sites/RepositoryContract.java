@@ -2,6 +2,7 @@ package dev.reknit.sites;
 
 import static dev.reknit.sites.Terminal.reknit;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
@@ -96,6 +97,25 @@ public abstract class RepositoryContract extends Places {
         }
         assertThat(found).containsExactly(List.of("of a"), List.of("of b", "of b"));
         assertThat(named(repository, ".backup")).hasSize(2);
+    }
+
+    @Test
+    void lostVolume_failsTheStart_untilTheStoreIsRestored() throws IOException {
+        book("main", "sold", schedule());
+        try (Program other = start("other", schedule())) {
+            ledger(other, "main").book("of another store");
+        }
+        Files.move(at("store"), at("lost"));
+        List<String> before = repository.list();
+
+        Throwable refusal = catchThrowable(() -> book("main", "sold again", schedule()));
+
+        assertThat(refusal).hasMessageContainingAll("reknit restore", "--continue", "another repository");
+        assertThat(at("store")).doesNotExist();
+        assertThat(repository.list()).hasSameElementsAs(before);
+        restore(0, "store", "--of", at("lost").toRealPath().resolveSibling("store"), "--continue");
+        assertThat(book("main", "next", schedule())).doesNotContain("BACKUP_");
+        assertThat(entries("store", "main")).containsExactly("sold", "next");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.reknit.sites;
 
 import static dev.reknit.sites.Terminal.reknit;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
@@ -61,6 +62,9 @@ class SourceIdentityTest extends Places {
             bookAndBackUp(each, each);
             assertThat(backups()).extracting(Backup::source).containsExactly(source);
             former = each;
+            Files.move(at(each), at("lost"));
+            assertThatThrownBy(() -> bookAndBackUp(each, "anew")).hasMessageContaining("former store");
+            Files.move(at("lost"), at(each));
         }
 
         reknit(0, "restore", repository, "--to", at("again"));

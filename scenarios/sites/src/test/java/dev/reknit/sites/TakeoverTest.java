@@ -373,6 +373,7 @@ class TakeoverTest {
         assertThatThrownBy(() -> ledger(start("older"))).hasMessageContaining("an older copy");
         assertThatThrownBy(() -> ledger(start("second")))
                 .hasMessageContainingAll("it has another store", "reknit takeover");
+        assertThat(at("second")).doesNotExist();
         assertThat(reknit(3, "takeover", at("site"), "--to", at("first"))).contains("there is something in");
         takeOver(0);
         assertThat(ledger(start("second")).entries()).containsExactly("kept");
@@ -420,7 +421,7 @@ class TakeoverTest {
         assertThatThrownBy(() -> book("", "ship.to=" + at("first/in"))).hasMessageContaining("another disk");
         try (Program program =
                 new Program("reknit.store.default.", List.of("folder=" + at("first"), "ship.every=1h"))) {
-            assertThatThrownBy(() -> ledger(program)).hasMessageContaining("nothing is shipped");
+            assertThatThrownBy(() -> ledger(program)).hasMessageContaining("no effect without reknit.store.default.ship.to");
         }
         assertThatThrownBy(() -> book("", "ship.every=0s")).hasMessageContaining("allowed: 1ms to");
         assertThatThrownBy(() -> book("", "onFailure=memory")).hasMessageContaining("after a takeover");

@@ -64,7 +64,12 @@ public final class JdbcFolder implements RemoteFolder {
     public static JdbcFolder open(Database database, String name, long leaseMillis) {
         checkIsNotShared(database, name);
         return open(
-                database, new LeaseKeeper(new Leases(database), leaseMillis), prefixed(name), database + "#" + name);
+                database, new LeaseKeeper(new Leases(database), leaseMillis), prefixed(name), place(database, name));
+    }
+
+    /** Returns the location of a store, as messages and backups show it. */
+    public static String place(Database database, String name) {
+        return database + "#" + name;
     }
 
     private static void checkIsNotShared(Database database, String name) {

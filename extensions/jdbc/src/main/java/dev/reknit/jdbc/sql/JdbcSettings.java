@@ -17,7 +17,9 @@ public record JdbcSettings(boolean createsTables, int commitTimeoutMillis) {
     private static final String ATOMIC = "atomic";
 
     public static JdbcSettings of(Environment environment, @Nullable ClassLoader loader) {
-        Map<String, Setting> all = environment.configuration().named(PREFIX, List.of(CREATE, TIMEOUT, ATOMIC), loader);
+        List<String> properties = List.of(CREATE, TIMEOUT, ATOMIC);
+        environment.configuration().checkKeys("a database", PREFIX, properties, loader);
+        Map<String, Setting> all = environment.configuration().named(PREFIX, properties, loader);
         Setting create = all.get(CREATE);
         Setting timeout = all.get(TIMEOUT);
         return new JdbcSettings(create == null || Values.flag(create), (int)

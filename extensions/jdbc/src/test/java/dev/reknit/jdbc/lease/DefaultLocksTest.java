@@ -13,10 +13,8 @@ import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
@@ -34,7 +32,10 @@ class DefaultLocksTest {
     @TempDir
     Path folder;
 
-    /** Sets system properties, and answers each line with its token as the leader, or 0. On 1 it binds a store first. */
+    /**
+     * Sets system properties, and answers each line with its token as the leader, 0, or the message of a refusal. On 1
+     * it binds a store first.
+     */
     static final class Job {
         private Job() {}
 
@@ -44,15 +45,20 @@ class DefaultLocksTest {
             }
             Guard job = Guard.of("job", policy(LeaderOnly.class).with(LeaderOnly::value, "job"));
             for (Scanner lines = new Scanner(System.in); lines.hasNextInt(); ) {
-                if (lines.nextInt() == 1) {
-                    PGSimpleDataSource database = new PGSimpleDataSource();
-                    database.setUrl(System.getProperty("url"));
-                    Stores.of(Environment.system())
-                            .bind("orders", JdbcStore.open(database, "orders", JdbcStoreContractTest.PLAIN));
+                try {
+                    if (lines.nextInt() == 1) {
+                        PGSimpleDataSource database = new PGSimpleDataSource();
+                        database.setUrl(System.getProperty("url"));
+                        String name = System.getProperty("store", "orders");
+                        Stores.of(Environment.system())
+                                .bind(name, JdbcStore.open(database, name, JdbcStoreContractTest.PLAIN));
+                    }
+                    AtomicLong token = new AtomicLong();
+                    job.run(() -> token.set(Lease.token()));
+                    System.out.println(token);
+                } catch (IllegalStateException refused) {
+                    System.out.println(refused.getMessage());
                 }
-                AtomicLong token = new AtomicLong();
-                job.run(() -> token.set(Lease.token()));
-                System.out.println(token);
             }
         }
     }
@@ -74,23 +80,42 @@ class DefaultLocksTest {
                         start("a", "a", "reknit.store.orders.type=jdbc", "reknit.store.orders.url=" + server.url());
                 StoreUser binding = start("b", "b", "url=" + server.url())) {
             assertThat(configured.append(0)).matches("[0-9]{13}");
-            assertThat(binding.append(0)).as("before it has a store").matches("[0-9]{13}");
+            assertThat(binding.append(0)).as("before it has a store").contains("reknit.locks.type");
             assertThat(binding.append(1)).isEqualTo("0");
         }
     }
 
     @Test
-    void leader_excludesEarlierVersions_andSurvivesACleanedTemporaryFolder() throws Exception {
-        Path earlier = Files.createDirectories(folder.resolve("tmp/reknit-locks-" + System.getProperty("user.name")));
-        Path file = Files.writeString(earlier.resolve("leader+job.lock"), "9000000000000\n");
-        try (StoreUser leader = start("home", "tmp");
-                StoreUser other = start("home", "tmp")) {
-            assertThat(leader.append(0)).isEqualTo("9000000000001");
-            assertThat(file).content().startsWith("9000000000001\n");
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                assertThat(channel.tryLock(Long.MAX_VALUE - 1, 1, false)).isNull();
-            }
-            Files.delete(file);
+    @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+    @Tag("integration")
+    void stagingAndProductionOnOneMachine_bothLead_andKeepTheirLockStore() throws Exception {
+        String type = "reknit.store.orders.type=jdbc";
+        try (PostgresServer one = new PostgresServer();
+                PostgresServer other = new PostgresServer();
+                StoreUser staging = start("home", "tmp", type, "reknit.store.orders.url=" + one.url());
+                StoreUser production = start(
+                        "home",
+                        "tmp",
+                        type,
+                        "reknit.store.orders.url=" + other.url(),
+                        "url=" + other.url(),
+                        "store=default")) {
+            assertThat(staging.append(0)).matches("[0-9]{13}");
+            assertThat(production.append(0)).matches("[0-9]{13}");
+            assertThat(production.append(1)).contains("Bind it before the first call");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void withoutASetting_theJobIsRefused_andWithTheTypeFolder_oneProcessLeads() throws Exception {
+        try (StoreUser unset = start("home", "tmp");
+                StoreUser leader = start("home", "tmp", "reknit.locks.type=folder");
+                StoreUser other = start("home", "other tmp", "reknit.locks.type=folder")) {
+            assertThat(unset.append(0)).contains("reknit.locks.type = jdbc", "reknit.locks.type = folder");
+            assertThat(folder.resolve("home")).isEmptyDirectory();
+
+            assertThat(leader.append(0)).matches("[0-9]{13}");
             assertThat(other.append(0)).isEqualTo("0");
         }
     }

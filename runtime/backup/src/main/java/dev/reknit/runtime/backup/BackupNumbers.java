@@ -13,11 +13,14 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks the numbers of backups with empty marker files. Each finished backup has a marker, so that the loss of its
- * manifest is noticed. The newest deleted backup has a marker, so that its number is not reused.
+ * manifest is noticed. The newest deleted backup has a marker, so that its number is not reused. A pack
+ * in which damage was found has a marker, so that later backups verify its chunks before they share them.
  */
 final class BackupNumbers {
     private static final String DONE = ".done";
     private static final String DELETED = ".deleted";
+
+    private static final String SUSPECT = ".suspect";
 
     private BackupNumbers() {}
 
@@ -61,6 +64,28 @@ final class BackupNumbers {
                 }
             }
             folder.sync();
+        }
+    }
+
+    /** Returns the existing packs in which damage was found, and deletes the markers of packs that are gone. */
+    static Set<Long> suspects(Folder folder) throws IOException {
+        Set<Long> packs = new TreeSet<>();
+        List<String> names = folder.list();
+        for (String each : names) {
+            if (each.endsWith(SUSPECT) && BackupFile.isStored(each)) {
+                if (names.contains(each.substring(0, each.length() - SUSPECT.length()))) {
+                    packs.add(Long.valueOf(each.substring(0, each.indexOf('.'))));
+                } else {
+                    folder.delete(each);
+                }
+            }
+        }
+        return packs;
+    }
+
+    static void suspect(Folder folder, Set<Long> packs) throws IOException {
+        for (long each : packs) {
+            mark(folder, BackupFile.PACK.name(each) + SUSPECT);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Writes one backup. {@link #run} reads back a sample of the previous backup, chooses the <i>bases</i> (the earlier
+ * Writes one backup. {@link #run} reads back a sample of the repository, chooses the <i>bases</i> (the earlier
  * backups whose unchanged files are reused), has the files added, and saves the manifest last. Meanwhile it saves an
  * unfinished manifest after every few packs, from which the next backup resumes after an interruption.
  *
@@ -26,10 +26,10 @@ final class BackupRun {
     /** The number of packs after which progress is saved, so that an interrupted backup resumes there. */
     private static final int PACKS_PER_SAVE = 4;
 
-    /** The size of the random sample of the previous backup that each backup reads back. */
+    /** The size of the slice of the previous backup that each backup reads back. */
     private static final long SAMPLE_BYTES = 16 << 20;
 
-    /** The size of that sample in a remote repository, where downloads cost money. */
+    /** The size of that slice in a remote repository, where downloads cost money. */
     private static final long REMOTE_SAMPLE_BYTES = 512 << 10;
 
     private final Storage storage;
@@ -117,6 +117,7 @@ final class BackupRun {
                     bases.add(each);
                 }
             }
+            BackupNumbers.suspect(storage.folder(), verification.damagedPacks());
             long position = work.run(new KnownFiles(bases, reader, storage.keys()), writer);
             isEnding = true;
             packs.flush();
@@ -132,26 +133,48 @@ final class BackupRun {
         catalog.damaged()
                 .forEach((lost, text) -> writer.problem(
                         text + ". No space is freed until you delete backup " + lost + " with reknit forget."));
+        ChunkIndex index = reader.index();
+        Set<Long> suspects = BackupNumbers.suspects(storage.folder());
+        // This damage was reported when it was found. It counts again only if the previous backup needs the chunks.
+        boolean unused = verification.areWhole(index.select(place -> suspects.contains(place.pack())));
         Manifest previous = previous().orElse(null);
-        if (previous == null) {
-            return;
-        }
-        boolean isIntact = verification.areWhole(previous.list())
-                && verification.areWhole(sample(previous.pieces(reader), reader));
+        boolean isIntact = (previous == null
+                        || (verification.areWhole(previous.list())
+                                && verification.areWhole(sample(previous, reader))))
+                && verification.areWhole(due(reader));
         if (!isIntact) {
+            // Damage seldom comes alone, and this backup may share any chunk.
+            unused = verification.areWhole(index.select(any -> true));
             writer.reportDamagedChunks();
         }
     }
 
+    /** Returns the chunks whose {@linkplain Turns turn} has come since the last backup of any source. */
+    private List<ChunkId> due(ChunkReader reader) {
+        Instant since = catalog.finished()
+                .filter(each -> each.key().equals(reader.index().key()))
+                .map(each -> each.backup().begun())
+                .reduce(begun, (one, later) -> later);
+        long sliceBytes = sliceBytes(reader);
+        return reader.index()
+                .select(place -> Turns.isDue((place.pack() << 32) + place.offset() / sliceBytes, since, begun));
+    }
+
+    private static long sliceBytes(ChunkReader reader) {
+        return reader.isRemote() ? REMOTE_SAMPLE_BYTES : SAMPLE_BYTES;
+    }
+
     /**
-     * Selects the chunks to read back: all for a full backup, and otherwise one random slice. A chunk that is missing
-     * from the index, and so has the length 0, is always selected, so that the verification reports it.
+     * Selects the chunks of the previous backup to read back: all for a full backup, and otherwise the next slice. A
+     * chunk that is missing from the index, and so has the length 0, is always selected, so that the verification
+     * reports it.
      */
-    private List<ChunkId> sample(Set<ChunkId> pieces, ChunkReader reader) {
+    private List<ChunkId> sample(Manifest previous, ChunkReader reader) {
+        Set<ChunkId> pieces = previous.pieces(reader);
         long total = pieces.stream().mapToLong(reader::length).sum();
-        long sliceBytes = reader.isRemote() ? REMOTE_SAMPLE_BYTES : SAMPLE_BYTES;
+        long sliceBytes = sliceBytes(reader);
         long slices = kind == BackupKind.FULL ? 1 : total / sliceBytes + 1;
-        long slice = new SplittableRandom(number).nextLong(slices);
+        long slice = previous.number() % slices;
         List<ChunkId> sample = new ArrayList<>();
         long at = 0;
         for (ChunkId each : pieces) {

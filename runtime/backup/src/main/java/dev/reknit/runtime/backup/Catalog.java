@@ -59,10 +59,19 @@ final class Catalog {
 
     /** Adds a backup to the readable, locked or damaged ones, unless it was deleted. Always returns true. */
     private boolean load(long number) throws IOException {
+        String name = BackupFile.BACKUP.name(number);
+        if (RepositoryCache.get(folder, name) instanceof Manifest cached) {
+            manifests.put(number, cached);
+            return true;
+        }
         try (BackupFileReader file = BackupFileReader.open(folder, BackupFile.BACKUP, number, keys)) {
             RuntimeException lacking = RepositoryKeys.lacking(file, keys);
             if (lacking == null) {
-                manifests.put(number, Manifest.read(number, file.last(), file.keyId()));
+                Manifest manifest = Manifest.read(number, file.last(), file.keyId());
+                manifests.put(number, manifest);
+                if (manifest.isFinished()) {
+                    RepositoryCache.put(folder, name, file.size(), manifest);
+                }
             } else {
                 locked.put(number, new Locked(file.keyId(), file.version() <= MIXED_KEYS, lacking));
             }
@@ -70,10 +79,7 @@ final class Catalog {
             damaged.put(number, "" + e.getMessage());
         } catch (NoSuchFileException gone) {
             if (BackupNumbers.finished(folder).contains(number)) {
-                damaged.put(
-                        number,
-                        "Backup " + number + " is lost: " + BackupFile.BACKUP.name(number) + " is missing in "
-                                + folder);
+                damaged.put(number, "Backup " + number + " is lost: " + name + " is missing in " + folder);
             }
         }
         return true;

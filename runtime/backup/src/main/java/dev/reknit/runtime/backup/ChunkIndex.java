@@ -9,6 +9,7 @@ import dev.reknit.runtime.store.internal.Parallel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,9 @@ final class ChunkIndex {
      * @param length its size when read
      */
     record Place(long pack, int offset, int stored, int length) {}
+
+    /** The index record of a pack, and the id of the key that encrypts the pack. */
+    private record PackIndex(String key, ByteBuffer entries) {}
 
     /** The state that the views share. */
     private static final class Packs {
@@ -97,10 +102,21 @@ final class ChunkIndex {
 
     /** Reads the index of one pack. Returns false if another process has deleted the pack meanwhile. */
     private boolean load(Folder folder, @Nullable KeyProvider keys, long number) throws IOException {
+        String name = BackupFile.PACK.name(number);
+        if (RepositoryCache.get(folder, name) instanceof PackIndex cached) {
+            under(cached.key).addAll(number, cached.entries.duplicate());
+            shared.keyIds.put(number, cached.key);
+            return true;
+        }
         try (BackupFileReader pack = BackupFileReader.open(folder, BackupFile.PACK, number, keys)) {
             RuntimeException lacking = RepositoryKeys.lacking(pack, keys);
             if (lacking == null) {
-                under(pack.keyId()).addAll(number, pack.last());
+                ByteBuffer entries = pack.last();
+                if (RepositoryCache.isUsedBy(folder)) {
+                    ByteBuffer copy = ByteBuffer.allocate(entries.remaining()).put(entries.duplicate());
+                    RepositoryCache.put(folder, name, pack.size(), new PackIndex(pack.keyId(), copy.flip()));
+                }
+                under(pack.keyId()).addAll(number, entries);
             } else {
                 shared.lackingKeys.put(pack.keyId(), lacking);
             }
@@ -198,6 +214,16 @@ final class ChunkIndex {
 
     Map<ChunkId, Place> all() {
         return places;
+    }
+
+    /** Returns the chunks whose places pass a test, in the order in which they are stored. */
+    List<ChunkId> select(Predicate<Place> test) {
+        return places.entrySet().stream()
+                .filter(each -> test.test(each.getValue()))
+                .sorted(Map.Entry.comparingByValue(
+                        Comparator.comparingLong(Place::pack).thenComparingInt(Place::offset)))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Ensures that new packs get higher numbers than the given one. */

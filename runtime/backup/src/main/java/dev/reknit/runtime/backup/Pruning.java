@@ -132,9 +132,11 @@ final class Pruning {
                     null);
         }
         try (ChunkReader reader = storage.reader(successor.key())) {
-            if (isIntact(successor, expired, reader)) {
+            BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
+            if (isIntact(successor, expired, reader, verification)) {
                 return;
             }
+            BackupNumbers.suspect(storage.folder(), verification.damagedPacks());
         }
         throw new StoreException(refusal + " is damaged. Make a full backup: reknit backup --kind full.", null);
     }
@@ -143,8 +145,7 @@ final class Pruning {
      * Reads a successor back. Chunks that all expired backups share with it are not read, because damage to such a
      * chunk would affect the expired backups equally.
      */
-    private static boolean isIntact(Manifest successor, List<Manifest> expired, ChunkReader reader) throws IOException {
-        BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
+    private static boolean isIntact(Manifest successor, List<Manifest> expired, ChunkReader reader, BackupVerification verification) throws IOException {
         // First verify the chunks that hold its list of files, and then those of the files.
         if (!verification.areWhole(successor.list())) {
             return false;

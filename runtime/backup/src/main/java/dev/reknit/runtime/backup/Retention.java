@@ -59,7 +59,7 @@ public final class Retention {
     /** Parses rules whose hours, days and months are those of the given zone. */
     public static Retention of(String text, ZoneId zone) {
         Retention retention = new Retention(text, zone);
-        for (String each : text.split(",", -1)) {
+        for (String each : text.replaceAll("\\h", " ").split(",", -1)) {
             Matcher within = WINDOW.matcher(each.strip());
             if (within.matches()) {
                 Duration length = Duration.ofHours(

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
@@ -12,6 +13,11 @@ import org.junit.jupiter.api.Test;
 
 /** The backups that retention rules keep. */
 class RetentionTest {
+    @Test
+    void noBreakSpace_countsAsASpace() {
+        assertThatCode(() -> Retention.of("within\u00a02d,\u00a07\u202fdaily")).doesNotThrowAnyException();
+    }
+
     private static final Instant END = Instant.parse("2026-12-24T20:30:00Z");
 
     /** Returns one backup every half hour for a number of days. */

@@ -5,6 +5,8 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.BackupRepository.Details;
+import dev.reknit.runtime.backup.Predecessor;
+import dev.reknit.runtime.backup.RepositoryCache;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
 import dev.reknit.runtime.durable.backup.KnownRepository;
@@ -12,6 +14,7 @@ import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.metrics.BackupMeters;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -68,12 +71,11 @@ public final class BackupSchedule {
     private static final String EVERY = "every";
     private static final String KEEP = "keep";
     private static final String ON_SHUTDOWN = "onShutdown";
-
-    /** An alias of {@link #ON_SHUTDOWN}. */
     private static final String MAX_RATE = "maxRate";
+    private static final String PER_HOST = "perHost";
 
     /** The names of all backup properties. The manual's test reads this field. */
-    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, MAX_RATE);
+    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, MAX_RATE, PER_HOST);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
     private static final long UNLIMITED_RATE = 0;
@@ -107,6 +109,7 @@ public final class BackupSchedule {
     private final boolean onShutdown;
     private final long bytesPerSecond;
     private final BackupMeters meters;
+    private final RepositoryCache cache = new RepositoryCache();
 
     /** When the last backup of an undamaged store ended; until one is known, when the store was opened. */
     private volatile Instant lastCompleteBackup;
@@ -143,7 +146,7 @@ public final class BackupSchedule {
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
         this.onShutdown = settings.flag(ON_SHUTDOWN, false);
-        this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, DEFAULT_MIB_PER_SECOND) << 20;
+        this.bytesPerSecond = bytesPerSecond(settings);
         this.opened = environment.clock().instant();
         this.lastCompleteBackup = opened;
         this.positionAtOpening = backsUpCopies ? NEVER_EXCEEDED : source.get().durable();
@@ -155,6 +158,56 @@ public final class BackupSchedule {
 
     private long ageSeconds() {
         return closed ? 0 : since(lastCompleteBackup).toSeconds();
+    }
+
+    /**
+     * Checks the backup settings of a store that has a target.
+     *
+     * @throws IllegalArgumentException if a setting is not allowed
+     */
+    static void validate(StoreSettings own) {
+        StoreSettings settings = own.part(PART, WORDS);
+        parseTarget(settings);
+        retention(settings);
+        bytesPerSecond(settings);
+        settings.duration(EVERY, Duration.ZERO);
+        settings.flag(ON_SHUTDOWN, false);
+        settings.flag(PER_HOST, false);
+    }
+
+    /** Throws if the repository has backups of a store at the location where a new one is about to be created. */
+    static void checkNew(StoreSettings own, String location) {
+        StoreSettings settings = own.part(PART, WORDS);
+        BackupTarget target = parseTarget(settings);
+        String prefix = "reknit.store." + own.name() + "." + PART + ".";
+        String refusal = "Store " + own.name() + " is not created in " + location + ": ";
+        Backup last;
+        try (Folder files = target.readIfExists()) {
+            last = files == null
+                    ? null
+                    : Predecessor.newestBackup(
+                            files, FolderStoreSettings.of(own).keys(), location, settings.flag(PER_HOST, false));
+        } catch (IOException | StoreException unreadable) {
+            throw new StoreException(
+                    refusal + target + " may have backups of a former store there, and cannot be read: "
+                            + unreadable.getMessage() + ". Make it readable, or correct " + prefix + TO,
+                    unreadable);
+        }
+        if (last != null) {
+            throw new StoreException(
+                    refusal + target + " has backup " + last.number() + " of a former store there, made at "
+                            + last.ended() + ". Mount its volume, or restore it: reknit restore "
+                            + OperatingSystem.shellArgument(target.toString()) + " --of "
+                            + OperatingSystem.shellArgument(last.source()) + " --to "
+                            + OperatingSystem.shellArgument(location) + " --continue. To begin empty on purpose, set "
+                            + prefix + TO + " to another repository. If each host has its own store at this path, set "
+                            + prefix + PER_HOST + " = on",
+                    null);
+        }
+    }
+
+    private static long bytesPerSecond(StoreSettings settings) {
+        return (long) settings.number(MAX_RATE, 0, 1 << 20, DEFAULT_MIB_PER_SECOND) << 20;
     }
 
     private static BackupTarget parseTarget(StoreSettings settings) {
@@ -202,10 +255,6 @@ public final class BackupSchedule {
         Stores stores = Stores.of(environment);
         StoreSettings settings = stores.part(name, PART, WORDS, loader);
         if (settings.text(TO, "").isEmpty()) {
-            if (WORDS.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
-                environment.publish(
-                        StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
-            }
             return null;
         }
         KeyProvider keys = FolderStoreSettings.of(stores.settings(name, loader)).keys();
@@ -289,8 +338,8 @@ public final class BackupSchedule {
                 Store store = copy == null ? source.get() : copy;
                 // The store remembers the id of its repository, so that a missing or replaced one is noticed.
                 KnownRepository known = new KnownRepository(StoreBackups.files(store), backsUpCopies, target);
-                try (BackupRepository backups =
-                        target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id())) {
+                try (BackupRepository backups = target.write(
+                        keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id(), this::cached)) {
                     // The repository recognizes a store by its id, unless there is a label. Each copy has a new id.
                     backups.labelSources(backsUpCopies ? "replica" : "");
                     Backup backup = backUpInRepository(backups, store, known, options, maxAge);
@@ -303,6 +352,11 @@ public final class BackupSchedule {
                 throw failure;
             }
         }
+    }
+
+    /** Retention must see the names that other processes give to backups, and it limits their number anyway. */
+    private Folder cached(Folder repository) {
+        return keep == null ? cache.attach(repository, keys, environment.clock().instant()) : repository;
     }
 
     /**
@@ -350,7 +404,7 @@ public final class BackupSchedule {
 
     /**
      * Protects the last backup from retention, by naming it, if it was ahead of the store when that was opened. For
-     * example, the store's folder was emptied, so the backup may be the only copy of the former state. A store that a
+     * example, the store's volume was reverted to a snapshot, so the backup may be the only copy of the former state. A store that a
      * restore or takeover has set back deliberately needs no such protection.
      *
      * @param own the backups of this store; if there are none, those made of the same path on this host are examined

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,16 @@ public final class BackupTarget {
         }
     }
 
+    /** Opens the repository itself for reading; null if its folder does not exist yet. */
+    @Nullable
+    Folder readIfExists() throws IOException {
+        Path path = path();
+        if (path != null) {
+            return Files.isDirectory(path) ? new ReadOnlyFolder(path) : null;
+        }
+        return SiteRepositories.readOrCreate(location.text(), loader);
+    }
+
     /**
      * Returns whether a local folder is read as the repository itself, rather than as a site. It is if it is missing or
      * has backup files, unless the caller names a shipped repository and the folder is also a site.
@@ -110,6 +121,16 @@ public final class BackupTarget {
      * @param knownId the id that the repository must have; empty to accept any
      */
     public BackupRepository write(@Nullable KeyProvider keys, InstantSource clock, Duration wait, String knownId) {
+        return write(keys, clock, wait, knownId, UnaryOperator.identity());
+    }
+
+    /** Locks the repository for writing, and reads it through a view of its files. */
+    BackupRepository write(
+            @Nullable KeyProvider keys,
+            InstantSource clock,
+            Duration wait,
+            String knownId,
+            UnaryOperator<Folder> view) {
         Path path = path();
         BackupRepository backups;
         try {
@@ -117,7 +138,7 @@ public final class BackupTarget {
                 BackupRepository.open(new ReadOnlyFolder(path), keys).expect(knownId);
             }
             backups = BackupRepository.open(
-                    path == null ? SiteRepositories.write(location.text(), loader, wait) : lock(path, wait),
+                    view.apply(path == null ? SiteRepositories.write(location.text(), loader, wait) : lock(path, wait)),
                     keys,
                     clock);
         } catch (IOException e) {

@@ -84,6 +84,16 @@ public final class DurableCopyAudit implements CopyAudit, StoreLayout.JournalPru
     }
 
     @Override
+    public void validate(StoreSettings settings) {
+        BackupSchedule.validate(settings);
+    }
+
+    @Override
+    public void checkNew(StoreSettings settings, String location) {
+        BackupSchedule.checkNew(settings, location);
+    }
+
+    @Override
     public void prune(Folder store, StoreSettings settings) throws IOException {
         RetainedJournal.prune(store, settings);
     }

@@ -128,13 +128,13 @@ public final class Configuration {
     }
 
     /**
-     * Returns a configuration that has one setting and reads no other source.
+     * Returns a configuration that has the given settings and reads no other source.
      *
      * @hidden Internal; not part of the API.
      */
-    public Configuration only(String key, String value) {
+    public Configuration only(List<Setting> settings) {
         Configuration only = new Configuration(Inputs.ofProgram(), policies, events, change -> {});
-        only.sources.fix(new Setting(key, value, "set by the program"));
+        only.sources.fix(settings);
         return only;
     }
 
@@ -243,13 +243,15 @@ public final class Configuration {
     }
 
     /**
-     * Checks that no settings are missing, before something is opened whose defaults would put data in the wrong place.
+     * Checks that no setting is lost, before something is opened whose defaults would put data in the wrong place.
      *
      * @param subject for the message, such as {@code store default}
-     * @throws IllegalArgumentException if a file exists but could not be read, and has no earlier values in effect
+     * @param prefix as for {@link #named}
+     * @throws IllegalArgumentException if a file exists but could not be read, and has no earlier values in effect; or
+     *     if a key is misspelt, malformed or has a former name
      * @hidden Internal; not part of the API.
      */
-    public void checkReadable(String subject, @Nullable ClassLoader loader) {
+    public void checkKeys(String subject, String prefix, Collection<String> properties, @Nullable ClassLoader loader) {
         UnreadFile file = sources.unread(loader);
         publishSourceEvents();
         if (file != null) {
@@ -257,20 +259,14 @@ public final class Configuration {
                     + ", which cannot be read: " + file.reason()
                     + ". Fix or remove the file, then restart or call Reknit.configuration().reload()");
         }
-    }
-
-    /**
-     * Checks, before a store opens, that its settings are readable and that none has a former name.
-     *
-     * @throws IllegalArgumentException otherwise
-     * @hidden Internal; not part of the API.
-     */
-    public void checkStore(String name, @Nullable ClassLoader loader) {
-        checkReadable("store " + name, loader);
         Settings settings = sources.of(loader);
-        if (!settings.isEmpty()) {
+        if (!settings.isEmpty() && prefix.startsWith(Key.STORE)) {
             FormerSettings.checkProcess(settings);
-            FormerSettings.checkStore(name, settings);
+            FormerSettings.checkStore(prefix, settings);
+        }
+        String mistake = sources.mistake(prefix, properties, loader);
+        if (mistake != null) {
+            throw new IllegalArgumentException("Cannot open " + subject + ": " + mistake);
         }
     }
 
@@ -290,7 +286,7 @@ public final class Configuration {
     public void set(Map<String, String> values) {
         Map<String, @Nullable Setting> settings = new HashMap<>();
         values.forEach((key, value) -> {
-            Setting setting = new Setting(key, value, "set by the program");
+            Setting setting = new Setting(key, value, Setting.PROGRAM);
             Validity.check(setting, policies.get());
             settings.put(key, setting);
         });

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects the former names of settings. An unknown key is only logged, and ignoring one of these would silently change
- * a timeout or omit a backup.
+ * Rejects the former names of settings. The message gives the new name, which is too different for a suggestion by
+ * spelling.
  *
  * @hidden Internal; not part of the API.
  */
@@ -60,12 +60,12 @@ public final class FormerSettings {
     }
 
     /** Checks the settings of a store. Looks each key up, since an environment variable does not reveal its key. */
-    static void checkStore(String name, Settings settings) {
+    static void checkStore(String prefix, Settings settings) {
         for (String each : OF_STORE.keySet()) {
-            check(settings.find(List.of(Key.STORE + name + "." + each)), each);
+            check(settings.find(List.of(prefix + each)), each);
         }
         for (String each : WITH_VARIABLE) {
-            check(settings.find(List.of(Key.STORE + name + "." + each)), each);
+            check(settings.find(List.of(prefix + each)), each);
         }
     }
 }

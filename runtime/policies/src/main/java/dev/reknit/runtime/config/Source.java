@@ -48,7 +48,7 @@ interface Source {
             // Another thread may have removed the property meanwhile.
             String value = properties.getProperty(each);
             if (value != null && SourceProbe.mayBeKey(each) && Key.isLike(each, policies.get())) {
-                found.add(new Setting(each, value, "system property"));
+                found.add(new Setting(each, value, Setting.SYSTEM_PROPERTY));
             }
         }
         return of(found);
@@ -164,7 +164,7 @@ interface Source {
             for (String name : List.of(key, mapped, mapped.toUpperCase(Locale.ROOT))) {
                 String value = byName.get(name);
                 if (value != null) {
-                    return new Setting(key, value, "environment variable " + name);
+                    return new Setting(key, value, Setting.VARIABLE + name);
                 }
             }
             return null;

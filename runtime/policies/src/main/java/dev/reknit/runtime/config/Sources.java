@@ -32,6 +32,8 @@ final class Sources {
     /** The settings that a framework has supplied. */
     private Source supplied = Source.of(List.of());
 
+    private boolean hasFramework;
+
     /** The sources that are the same for all class loaders; null until they are read. */
     private volatile @Nullable Settings common;
 
@@ -67,6 +69,11 @@ final class Sources {
         }
         List<UnreadFile> others = classPath.unread(loader);
         return others.isEmpty() ? null : others.get(0);
+    }
+
+    /** As {@link StorageKeys#mistake}. */
+    synchronized @Nullable String mistake(String prefix, Collection<String> properties, @Nullable ClassLoader loader) {
+        return new StorageKeys(of(loader), prefix, properties).mistake(inputs, hasFramework);
     }
 
     private Settings common() {
@@ -108,9 +115,9 @@ final class Sources {
         }
     }
 
-    /** Replaces all sources with one setting. */
-    void fix(Setting setting) {
-        common = Settings.of(List.of(Source.of(List.of(setting))));
+    /** Replaces all sources with the given settings. */
+    void fix(List<Setting> settings) {
+        common = Settings.of(List.of(Source.of(settings)));
         fixed = true;
     }
 
@@ -131,6 +138,7 @@ final class Sources {
     synchronized void supply(Source settings) {
         common();
         supplied = settings;
+        hasFramework = true;
         assemble();
     }
 

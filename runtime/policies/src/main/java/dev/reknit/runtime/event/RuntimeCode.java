@@ -71,8 +71,6 @@ public enum RuntimeCode implements Condition {
             "at",
             "if the method stops early when it is interrupted, make it throw, or set Timeout/discardLateResult"),
     LOCK_STORE_OPENED("lock", INFO, "lock store opened", "location", ""),
-    LOCK_FOLDER_TEMPORARY(
-            "lock", WARN, "no writable home folder, locks are temporary files", "folder", "set reknit.locks.folder"),
     LOCK_ACQUIRED("lock", DEBUG, "lock acquired", "", ""),
     LEADERSHIP_ACQUIRED("lock", INFO, "leadership acquired", "", ""),
     LEADER_ELECTION_FAILED("lock", WARN, "leader election failed, this process does not lead", "failure", ""),

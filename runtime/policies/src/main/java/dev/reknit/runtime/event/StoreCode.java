@@ -10,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 public enum StoreCode implements Condition {
     BACKUP_FAILED(ERROR, "backup failed", "store target failure", ""),
     BACKUP_FOUND_DAMAGE(WARN, "backup found damage or a loss of data", "store target reason", ""),
-    BACKUP_TARGET_MISSING(
-            WARN,
-            "backups are configured but have no target",
-            "store setting",
-            "set the property; no backups are made without it"),
     BACKUP_AHEAD_OF_STORE(
             WARN,
             "latest backup is ahead of the store",
@@ -72,7 +67,6 @@ public enum StoreCode implements Condition {
     DATABASE_WRITES_LOST(ERROR, "database has lost acknowledged writes, store stopped", "", ""),
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
-    STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
     SHARED_CHANGE_OVERWRITTEN(ERROR, "saving an edit erases a foreign change", "object", "use shared = exact"),
     SHARED_EDIT_DISCARDED(ERROR, "part changed without a lock, edit discarded", "object part", "edit it in a call"),
     SHARED_EDIT_NOT_ROLLED_BACK(ERROR, "edit outside of calls survives a rollback", "object", "use shared = exact"),

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.RuntimeCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,19 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the lock store if none is configured. It prefers the database or cluster behind a store of durable objects,
- * so that instances that share that store also share their locks. Otherwise it uses a folder that is not subject to the
- * cleanup of temporary files.
- *
- * <p>In both cases, each lock is also taken in the temporary folder, if that is usable. Earlier versions lock only
- * there, and it is the only place that all of a user's processes on a machine share, whichever store they have chosen.
+ * so that instances that share that store also share their locks. There is no other default: only the user knows
+ * whether all processes are on one machine.
  */
 final class DefaultLocation {
     /** Orders store names deterministically, because every instance must choose the same store. */
     private static final Comparator<String> DEFAULT_FIRST =
             Comparator.comparing((String name) -> !name.equals("default")).thenComparing(Comparator.naturalOrder());
-
-    /** Stands for the name of an object store if the locks are in a local folder. */
-    private static final String THIS_MACHINE = "";
 
     private final Environment environment;
 
@@ -39,12 +33,9 @@ final class DefaultLocation {
     private final Map<String, Optional<Function<Map<String, String>, LeaseStore>>> bound = new ConcurrentHashMap<>();
 
     /**
-     * The name of the object store whose server holds the locks, or {@link #THIS_MACHINE}; null while no lock store
-     * from {@link #open} is in use.
+     * The name of the object store whose server holds the locks; null while no lock store from {@link #open} is in use.
      */
     private volatile @Nullable String followed;
-
-    private volatile boolean outdated;
 
     DefaultLocation(Environment environment) {
         this.environment = environment;
@@ -52,32 +43,27 @@ final class DefaultLocation {
 
     /** As {@link LeaseRegistry#storeBound}. */
     void storeBound(String name, @Nullable Function<Map<String, String>, LeaseStore> locks) {
-        bound.put(name, Optional.ofNullable(locks));
         String current = followed;
-        if (locks == null || current == null) {
-            return;
+        if (locks != null && current != null && DEFAULT_FIRST.compare(name, current) <= 0) {
+            throw new IllegalStateException("Store " + name + " would take the locks over from store " + current
+                    + ", where they are in use. Bind it before the first call that needs a lock, or set"
+                    + " reknit.locks.type");
         }
-        boolean takesPrecedence = current.equals(THIS_MACHINE) || DEFAULT_FIRST.compare(name, current) <= 0;
-        if (takesPrecedence) {
-            outdated = true;
-        }
-    }
-
-    /** Returns whether a store that was bound after the lock store was chosen would lead to a different choice. */
-    boolean isOutdated() {
-        return outdated;
+        bound.put(name, Optional.ofNullable(locks));
     }
 
     /** Forgets the choice, because the registry has closed or replaced the lock store. */
     void closed() {
         followed = null;
-        outdated = false;
     }
 
-    /** Opens the lock store of the first bound or configured object store that has one, or else a local folder. */
+    /**
+     * Opens the lock store of the first bound or configured object store that has one.
+     *
+     * @throws RefusedCallException if none has
+     */
     LeaseStore open(
             Map<String, LeaseStoreProvider> providers, Map<String, String> settings, @Nullable ClassLoader loader) {
-        followed = THIS_MACHINE;
         Map<String, String> types = environment.configuration().storeTypes(loader);
         Set<String> names = new TreeSet<>(DEFAULT_FIRST);
         names.addAll(types.keySet());
@@ -93,21 +79,23 @@ final class DefaultLocation {
             }
             if (shared != null) {
                 followed = name;
-                return paired(shared);
+                return shared;
             }
         }
-        return onThisMachine();
+        throw new RefusedCallException("@Locked and @LeaderOnly need a lock store that all instances share. Set"
+                + " reknit.locks.type = jdbc for several machines or containers, or reknit.locks.type = folder for"
+                + " the processes of one machine");
     }
 
-    LeaseStore onThisMachine() {
+    /** Returns the store for the type {@code folder}. It is not in the temporary folder, which cleaners empty. */
+    static LeaseStore onThisMachine() {
         Path home = Path.of(System.getProperty("user.home", ""));
         FolderLeaseStore inHome = new FolderLeaseStore(home.resolve(".reknit").resolve("locks" + machineSuffix()));
-        if (home.isAbsolute() && Files.isDirectory(home) && inHome.isUsable()) {
-            return paired(inHome);
+        if (!home.isAbsolute() || !Files.isDirectory(home) || !inHome.isUsable()) {
+            throw new RefusedCallException("The locks cannot be kept in the home folder " + home
+                    + ", which is missing or read-only. Set reknit.locks.folder to a folder that all processes share");
         }
-        FolderLeaseStore temporary = temporary();
-        environment.publish(RuntimeCode.LOCK_FOLDER_TEMPORARY.with(temporary));
-        return temporary;
+        return inHome;
     }
 
     /**
@@ -121,19 +109,5 @@ final class DefaultLocation {
         } catch (IOException none) {
             return "";
         }
-    }
-
-    /**
-     * Pairs a lock store with the temporary folder, if that folder is usable. If it is read-only, no other process can
-     * hold a lock there either, so no pairing is needed.
-     */
-    private static LeaseStore paired(LeaseStore main) {
-        FolderLeaseStore temporary = temporary();
-        return temporary.isUsable() ? new PairedLeaseStore(temporary, main) : main;
-    }
-
-    private static FolderLeaseStore temporary() {
-        return new FolderLeaseStore(
-                Path.of(System.getProperty("java.io.tmpdir"), "reknit-locks-" + System.getProperty("user.name")));
     }
 }

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -83,19 +82,6 @@ public final class FolderLeaseStore implements LeaseStore {
      */
     @Override
     public Answer take(String name, long above) {
-        return take(
-                name,
-                /* durably= */ true,
-                last -> new Answer(LeaseStore.nextToken(last, above, System.currentTimeMillis()), SELF));
-    }
-
-    /**
-     * Acquires a lease if it is free in this folder and the issuer grants it.
-     *
-     * @param durably whether to fsync the token
-     * @param issuer receives the last token recorded in this folder, and decides whether to grant the lease
-     */
-    Answer take(String name, boolean durably, LongFunction<Answer> issuer) {
         try {
             createFolder();
             LockFile file = LockFile.open(path(name));
@@ -104,7 +90,7 @@ public final class FolderLeaseStore implements LeaseStore {
                 return new Answer(NO_TOKEN, SELF);
             }
             try {
-                Answer answer = lockAndIssue(file, durably, issuer);
+                Answer answer = lockAndIssue(file, above);
                 if (answer.token() != NO_TOKEN) {
                     held.put(name, file);
                 }
@@ -119,7 +105,7 @@ public final class FolderLeaseStore implements LeaseStore {
         }
     }
 
-    private Answer lockAndIssue(LockFile file, boolean durably, LongFunction<Answer> issuer) throws IOException {
+    private Answer lockAndIssue(LockFile file, long above) throws IOException {
         boolean locked = file.tryLock();
         LockFile.Content before = file.content();
         if (!locked) {
@@ -129,11 +115,10 @@ public final class FolderLeaseStore implements LeaseStore {
             return new Answer(
                     NO_TOKEN, "the minHold of an earlier call, until " + Instant.ofEpochMilli(before.untilMillis()));
         }
-        Answer answer = issuer.apply(before.token() != NO_TOKEN ? before.token() : floor());
-        if (answer.token() != NO_TOKEN) {
-            file.write(new LockFile.Content(answer.token(), PID, /* untilMillis= */ 0), durably);
-        }
-        return answer;
+        long last = before.token() != NO_TOKEN ? before.token() : floor();
+        long token = LeaseStore.nextToken(last, above, System.currentTimeMillis());
+        file.write(new LockFile.Content(token, PID, /* untilMillis= */ 0), /* durably= */ true);
+        return new Answer(token, SELF);
     }
 
     private void createFolder() throws IOException {

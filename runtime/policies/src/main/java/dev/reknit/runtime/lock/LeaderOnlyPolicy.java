@@ -2,6 +2,7 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.LeaderOnly;
 import dev.reknit.LockedException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guarded;
@@ -53,12 +54,17 @@ final class LeaderOnlyPolicy implements Policy {
         return Admission.DETOUR;
     }
 
-    /** Acquires the leader's lease. Returns null if another process leads, or the lock store cannot be used. */
+    /**
+     * Acquires the leader's lease. Returns null if another process leads, or the lock store is unavailable. A missing
+     * or wrong setting throws, since it would skip the method in every instance for good.
+     */
     private @Nullable Lease acquire() {
         try {
             return LeaseRegistry.of(environment)
                     .leadership(leader.value(), method.site().owner().getClassLoader())
                     .acquire(minHoldNanos);
+        } catch (RefusedCallException | IllegalArgumentException misconfigured) {
+            throw misconfigured;
         } catch (RuntimeException unusable) {
             environment.publish(new LeaseEvent.Troubled(
                     "leader " + leader.value(),

@@ -1,9 +1,11 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.config.TestSettings;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.KeyedLockNames;
@@ -20,12 +22,13 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The locks and leaderships of an environment. Opens the {@link LeaseStore} that the properties under
- * {@code reknit.locks} select when it is first needed. A test environment keeps its locks in memory unless a store is
- * configured. Thread-safe.
+ * {@code reknit.locks} select when it is first needed. A test keeps its locks in memory unless it has
+ * configured a store itself. Thread-safe.
  */
 public final class LeaseRegistry implements AutoCloseable {
     private static final String PREFIX = "reknit.locks.";
@@ -67,6 +70,9 @@ public final class LeaseRegistry implements AutoCloseable {
      */
     private @Nullable ExitHook exitHook;
 
+    /** Set by {@link #isolate}; null outside of tests. */
+    private volatile @Nullable Predicate<Setting> isOfTest;
+
     private LeaseRegistry(Environment environment) {
         this.environment = environment;
         this.defaultLocation = new DefaultLocation(environment);
@@ -93,6 +99,31 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
+     * Keeps a test from using the application's lock store.
+     *
+     * @param isOwn tests whether the test, and not the application, has made a setting
+     * @hidden Internal; not part of the API.
+     */
+    public void isolate(Predicate<Setting> isOwn) {
+        isOfTest = isOwn;
+    }
+
+    /**
+     * Opens the lock store now, so that a missing or wrong setting fails the start of the application.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public synchronized void prepare(@Nullable ClassLoader loader) {
+        try {
+            LeaseStore unused = store(loader);
+        } catch (RefusedCallException | IllegalArgumentException misconfigured) {
+            throw misconfigured;
+        } catch (RuntimeException unavailable) {
+            // The first call tries again, and reports the outage.
+        }
+    }
+
+    /**
      * Registers a kind of transaction, so that a lock acquired in one is held until it ends. Idempotent.
      *
      * @hidden Internal; not part of the API.
@@ -106,6 +137,7 @@ public final class LeaseRegistry implements AutoCloseable {
      * store. Never blocks.
      *
      * @param locks opens a lock store on the object store's server; null for a local store
+     * @throws IllegalStateException if the locks are in use, and would have to move to that server
      * @hidden Internal; not part of the API.
      */
     public void storeBound(String name, @Nullable Function<Map<String, String>, LeaseStore> locks) {
@@ -135,9 +167,9 @@ public final class LeaseRegistry implements AutoCloseable {
         return highestSeenTokens.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
     }
 
-    /** Returns whether {@link #lock} needs neither to open nor to close a store. Never blocks. */
+    /** Returns whether {@link #lock} need not open the store. Never blocks. */
     boolean isOpen() {
-        return store != null && !defaultLocation.isOutdated();
+        return store != null;
     }
 
     /** Returns whether the store is open, and answers without I/O. Never blocks. */
@@ -146,7 +178,6 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     synchronized NamedLock lock(String name, @Nullable ClassLoader loader) {
-        closeIfOutdated();
         String lease = "lock " + name;
         WeakReference<NamedLock> entry = locks.get(lease);
         NamedLock known = entry == null ? null : entry.get();
@@ -160,27 +191,16 @@ public final class LeaseRegistry implements AutoCloseable {
 
     Leadership leadership(String name, @Nullable ClassLoader loader) {
         Leadership known = leaderships.get(name);
-        return known != null && !defaultLocation.isOutdated() ? known : newLeadership(name, loader);
+        return known != null ? known : newLeadership(name, loader);
     }
 
     private synchronized Leadership newLeadership(String name, @Nullable ClassLoader loader) {
-        closeIfOutdated();
         Leadership known = leaderships.get(name);
         if (known == null) {
             known = new Leadership("leader " + name, store(loader), environment);
             leaderships.put(name, known);
         }
         return known;
-    }
-
-    /**
-     * Closes the default lock store if an object store that was bound since would lead to another choice. The next use
-     * opens the new one. Running calls still exclude later ones through their lock files in the temporary folder.
-     */
-    private void closeIfOutdated() {
-        if (defaultLocation.isOutdated()) {
-            close();
-        }
     }
 
     private LeaseStore store(@Nullable ClassLoader loader) {
@@ -215,10 +235,18 @@ public final class LeaseRegistry implements AutoCloseable {
             throw new IllegalStateException("The lock store that was passed to LeaseRegistry.use is closed. "
                     + "Pass a new one, or call Reknit.shutdown() after the last call that needs a lock");
         }
-        environment.configuration().checkReadable("the lock store", loader);
+        environment.configuration().checkKeys("the lock store", PREFIX, words(loader), loader);
         Map<String, LeaseStoreProvider> providers = new TreeMap<>();
         Parts.of(LeaseStoreProvider.class, loader).forEach(each -> providers.putIfAbsent(each.type(), each));
         Map<String, Setting> configured = environment.configuration().named(PREFIX, words(loader), loader);
+        Predicate<Setting> isOwn = isOfTest;
+        if (isOwn != null) {
+            configured = TestSettings.of(configured, isOwn);
+            // The type folder alone would select the application's locks in the home folder.
+            if (!TestSettings.hasLocation(configured)) {
+                return new MemoryLeaseStore(environment.clock());
+            }
+        }
         Setting type = configured.get(TYPE);
         Setting folder = configured.get(FOLDER);
         if (type == null) {
@@ -265,8 +293,8 @@ public final class LeaseRegistry implements AutoCloseable {
                 throw new SettingException(folder, e.reason());
             }
         }
-        return isAskedFor || environment == Environment.system()
-                ? defaultLocation.onThisMachine()
+        return isAskedFor || (environment == Environment.system() && isOfTest == null)
+                ? DefaultLocation.onThisMachine()
                 : new MemoryLeaseStore(environment.clock());
     }
 

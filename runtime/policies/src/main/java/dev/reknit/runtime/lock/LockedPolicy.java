@@ -3,6 +3,7 @@ package dev.reknit.runtime.lock;
 import dev.reknit.BreakerScope;
 import dev.reknit.Locked;
 import dev.reknit.LockedException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.Environment;
@@ -146,6 +147,8 @@ final class LockedPolicy implements Policy {
         try {
             return LeaseRegistry.of(environment)
                     .lock(lockName, method.site().owner().getClassLoader());
+        } catch (RefusedCallException noLockStore) {
+            throw noLockStore;
         } catch (RuntimeException e) {
             throw unusable(e);
         }

@@ -9,6 +9,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The former name of a setting is rejected with the new one, whatever its source. */
 class FormerSettingsTest {
+    private static final List<String> PROPERTIES = List.of("folder", "encryption", "timeout");
+
     @TempDir
     Path folder;
 
@@ -43,23 +46,23 @@ class FormerSettingsTest {
 
         World withProperty = new World(folder);
         withProperty.properties.setProperty(key, value);
-        assertRejected(() -> withProperty.configuration.checkStore("shop", null), "system property", remedy);
+        assertRejected(() -> withProperty.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null), "system property", remedy);
 
         World withVariable = new World(folder);
         String variable = key.replaceAll("\\W", "_").toUpperCase(Locale.ROOT);
         withVariable.environment.put(variable, value);
-        assertRejected(() -> withVariable.configuration.checkStore("shop", null), variable, remedy);
+        assertRejected(() -> withVariable.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null), variable, remedy);
 
         Path classes = Files.createDirectory(folder.resolve("classes"));
         Files.writeString(classes.resolve("reknit.properties"), key + "=" + value);
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, null)) {
-            assertRejected(() -> new World(folder).configuration.checkStore("shop", loader), ":1", remedy);
+            assertRejected(() -> new World(folder).configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, loader), ":1", remedy);
         }
 
         World withFile = new World(folder);
         withFile.write(key + "=" + value);
-        assertRejected(() -> withFile.configuration.checkStore("shop", null), withFile.file + ":1", remedy);
+        assertRejected(() -> withFile.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null), withFile.file + ":1", remedy);
     }
 
     @Test
@@ -77,7 +80,7 @@ class FormerSettingsTest {
         world.configuration.set("reknit.store.patience.encryption", "env:KEYS");
         world.configuration.set("reknit.store.patience.folder", "variable:data");
 
-        assertThatNoException().isThrownBy(() -> world.configuration.checkStore("patience", null));
+        assertThatNoException().isThrownBy(() -> world.configuration.checkKeys("store patience", "reknit.store.patience.", PROPERTIES, null));
     }
 
     private static void assertRejected(ThrowingCallable use, String origin, String remedy) {

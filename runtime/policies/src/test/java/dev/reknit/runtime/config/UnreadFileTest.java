@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -57,6 +58,6 @@ class UnreadFileTest {
     }
 
     private static void check(World world) {
-        world.configuration.checkReadable("store a", null);
+        world.configuration.checkKeys("store a", "reknit.store.a.", List.of("folder", "user"), null);
     }
 }

@@ -38,6 +38,21 @@ class AttachTargetTest {
     }
 
     @Test
+    void jvmWithoutAHandler_isAcceptedOnlyIfItListensAlready() throws IOException {
+        Path maps = maps("7f02-7f03 r-xp 0 08:01 2 /jdk/libjvm.so");
+        Path status = Files.writeString(folder.resolve("status"), "NSpid:\t4711\t1\nSigCgt:\t2000000181005ccf\n");
+        assertThatCode(() -> AttachTarget.requireJvm(SELF, maps, () -> true)).doesNotThrowAnyException();
+
+        Files.writeString(status, "NSpid:\t4711\t1\nSigCgt:\t2000000181001cc8\n");
+        assertThatIOException()
+                .isThrownBy(() -> AttachTarget.requireJvm(SELF, maps, () -> true))
+                .withMessageContaining("SIGQUIT");
+
+        Files.createFile(Files.createDirectories(folder.resolve("root/tmp")).resolve(".java_pid1"));
+        assertThatCode(() -> AttachTarget.requireJvm(SELF, maps, () -> true)).doesNotThrowAnyException();
+    }
+
+    @Test
     void hiddenLibraries_javaIsAcceptedUnlisted() {
         assertThatCode(() -> AttachTarget.requireJvm(SELF, folder.resolve("none"), () -> false))
                 .doesNotThrowAnyException();

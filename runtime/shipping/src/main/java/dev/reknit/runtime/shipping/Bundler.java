@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Packs the bytes of one shipment into objects of a few megabytes, and uploads several at a time. */
+/** Packs the bytes of one shipment into objects of up to four megabytes, and uploads several at a time. */
 final class Bundler {
-    static final int LARGEST = 4 << 20;
+    /** The size of a bundle. About 30 are on the heap while a store and its backups are shipped and verified. */
+    static final int LARGEST = (int) Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 128);
 
     /** The size below which the last bundle is stored inside the tail instead of as a separate object. */
     private static final int INLINE = 16 << 10;

@@ -26,7 +26,7 @@ final class FileAssembly implements AutoCloseable {
     private static final int ZEROS_PER_WRITE = 1 << 20;
 
     /** The size of the objects that are downloaded together. */
-    private static final long WINDOW_BYTES = 16 << 20;
+    private static final long WINDOW_BYTES = Math.min(16 << 20, ObjectCache.CAPACITY - (4 << 20));
 
     private static final int FILES_PER_BATCH = 128;
 

@@ -37,6 +37,7 @@ public final class ShippingDecorator implements StoreDecorator {
         StoreSettings settings = settings(own);
         if (settings != null) {
             withAddress(settings, SiteAddress::resolve);
+            ShippingSettings unused = ShippingSettings.of(settings, own);
         }
     }
 
@@ -64,6 +65,22 @@ public final class ShippingDecorator implements StoreDecorator {
                             folder, own.name(), standby, done.position(), done.time())));
         } catch (IOException e) {
             throw StoreException.on("Cannot restore the store in " + path, e);
+        }
+    }
+
+    @Override
+    public void checkNew(StoreSettings own, String location) {
+        StoreSettings settings = settings(own);
+        if (settings == null) {
+            return;
+        }
+        try (Site site = site(settings)) {
+            Terms.Term last = new Terms(site).last();
+            if (last != null) {
+                throw new ShippingRefusals(location, site).anotherStore(last);
+            }
+        } catch (IOException unreachable) {
+            // The site may not exist yet. A new store takes no call before its first term there, which checks again.
         }
     }
 
@@ -133,20 +150,6 @@ public final class ShippingDecorator implements StoreDecorator {
     /** Returns the shipping settings, or null if the store is not shipped. An empty {@code to} switches it off. */
     static @Nullable StoreSettings settings(StoreSettings own) {
         StoreSettings settings = own.part("ship", ShippingSettings.WORDS);
-        if (!settings.text(ShippingSettings.TO, "").isEmpty()) {
-            return settings;
-        }
-        boolean isSetToEmpty = settings.text(ShippingSettings.TO, "unset").isEmpty();
-        if (isSetToEmpty) {
-            return null;
-        }
-        for (String each : ShippingSettings.WORDS) {
-            if (!settings.text(each, "").isEmpty()) {
-                String prefix = "reknit.store." + own.name() + ".ship.";
-                throw new IllegalArgumentException(
-                        prefix + each + " is set, but nothing is shipped; set " + prefix + "to");
-            }
-        }
-        return null;
+        return settings.text(ShippingSettings.TO, "").isEmpty() ? null : settings;
     }
 }

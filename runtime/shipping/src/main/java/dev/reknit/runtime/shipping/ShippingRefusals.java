@@ -2,16 +2,15 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.shipping.Terms.Term;
-import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.internal.History;
 
 /** Words the errors by which a {@link Tenure} stops a store from shipping to a site, each with its remedy. */
 final class ShippingRefusals {
-    private final Folder folder;
+    private final String folder;
     private final Site site;
 
-    ShippingRefusals(Folder folder, Site site) {
+    ShippingRefusals(String folder, Site site) {
         this.folder = folder;
         this.site = site;
     }

@@ -52,6 +52,14 @@ public final class SiteRepositories {
         });
     }
 
+    /** Opens the repository at a site for reading, after creating the site's folder if that is missing. */
+    public static Folder readOrCreate(String address, @Nullable ClassLoader loader) throws IOException {
+        return open(retrying(address, loader), site -> {
+            site.prepare();
+            return new SiteFolder(site, /* lock= */ null);
+        });
+    }
+
     /** Opens a site for reading its states; null if no store was shipped there. */
     public static @Nullable Standby standby(String address, @Nullable ClassLoader loader) throws IOException {
         Site site = retrying(address, loader);

@@ -40,6 +40,10 @@ final class Sweeper {
     private static final int QUARTERS = 4;
     private static final long SCRUB_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long SCRUB_BYTES = 16 << 20;
+
+    /** The number of objects that are read back at a time. A process with a larger heap may have written them. */
+    private static final int READERS =
+            (int) Math.max(1, Math.min(Parallel.TRANSFERS, Runtime.getRuntime().maxMemory() >> 26));
     private static final int SCRUB_OBJECTS = 30;
 
     private final Site site;
@@ -97,7 +101,7 @@ final class Sweeper {
         // The results are taken from intactAt.
         Parallel.map(
                 List.copyOf(toVerify),
-                Parallel.TRANSFERS,
+                READERS,
                 each -> readBack(each, needed.getOrDefault(each, List.of()), now));
         toVerify.stream().filter(each -> !intactAt.containsKey(each)).forEach(lost::add);
         if (lost.isEmpty()) {

@@ -112,7 +112,7 @@ final class Tenure {
         this.guard = guard;
         this.heartbeatInterval = heartbeatInterval;
         this.clock = clock;
-        refusals = new ShippingRefusals(folder, site);
+        refusals = new ShippingRefusals(folder.toString(), site);
         place = place(folder);
         copyId = StoreLayout.copyId(folder);
         history = History.of(folder);

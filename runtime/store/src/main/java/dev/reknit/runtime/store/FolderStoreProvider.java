@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens stores in folders.
@@ -79,6 +80,12 @@ public final class FolderStoreProvider implements StoreProvider {
     }
 
     @Override
+    public @Nullable String locationIfNew(StoreSettings settings) {
+        refuseMembers(settings);
+        return exists(settings) ? null : folder(settings).toAbsolutePath().toString();
+    }
+
+    @Override
     public Store openToRead(StoreSettings settings, StoreException why) {
         try {
             return StoreView.of(
@@ -112,7 +119,10 @@ public final class FolderStoreProvider implements StoreProvider {
 
     /** Returns the configured folder. By default, each store has its own. */
     public static Path folder(StoreSettings settings) {
-        String otherwise = "reknit-store" + (settings.name().equals(Stores.DEFAULT) ? "" : "-" + settings.name());
-        return settings.path(FOLDER, otherwise);
+        return settings.path(FOLDER, defaultFolder(settings.name()));
+    }
+
+    static String defaultFolder(String store) {
+        return "reknit-store" + (store.equals(Stores.DEFAULT) ? "" : "-" + store);
     }
 }

@@ -23,6 +23,13 @@ public interface StoreDecorator {
     default void prepare(StoreSettings settings, Environment environment) {}
 
     /**
+     * Checks, after {@link #prepare}, that a store may be created.
+     *
+     * @throws StoreException if there is a copy of a former store
+     */
+    default void checkNew(StoreSettings settings, String location) {}
+
+    /**
      * Wraps a newly opened store, before anything is written to it.
      *
      * @return the store itself if nothing is configured; otherwise a wrapper that also closes it

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.Environment;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,8 @@ public interface StoreProvider {
 
     /**
      * Returns the supported properties under {@code reknit.store.<name>.}, other than {@code type} and
-     * {@code onFailure}.
+     * {@code onFailure}. Those of a {@linkplain StoreSettings#part group} are listed with its name, as in
+     * {@code pool.size}. A store does not open if an unlisted property is set.
      */
     Set<String> words();
 
@@ -64,13 +64,14 @@ public interface StoreProvider {
     }
 
     /**
-     * Reports those settings of this provider that have no effect on a store. Called before a provider of any type
-     * opens the store for a single process.
+     * Returns the location that backups would record for the store, if {@link #open} would create it; otherwise null.
      *
-     * @throws IllegalArgumentException if it is not safe to ignore a setting
+     * @throws StoreException if that cannot be determined
      * @hidden Internal; not part of the API.
      */
-    default void reportIgnored(StoreSettings settings, Environment environment) {}
+    default @Nullable String locationIfNew(StoreSettings settings) {
+        return null;
+    }
 
     /**
      * Reads the folder of a stopped cluster member without changing it.

@@ -11,6 +11,7 @@ import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.Locations;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +41,12 @@ public final class StoreSettings {
         this.configuration = configuration;
         this.name = name;
         this.loader = loader;
-        this.settings = Map.copyOf(configuration.named(PREFIX + name + "." + part, properties, loader));
+        this.settings = Map.copyOf(configuration.named(prefix(name) + part, properties, loader));
+    }
+
+    /** Returns the start of the keys of a store. */
+    static String prefix(String name) {
+        return PREFIX + name + ".";
     }
 
     /** Returns a group of properties: {@code reknit.store.<name>.<part>.<property>}. */
@@ -53,9 +59,12 @@ public final class StoreSettings {
      * set.
      */
     public String textOfPart(String key) {
-        Setting setting =
-                configuration.named(PREFIX, Set.of(name + "." + key), loader).get(name + "." + key);
+        Setting setting = find(key);
         return setting == null ? "" : setting.value().strip();
+    }
+
+    private @Nullable Setting find(String key) {
+        return configuration.named(PREFIX, Set.of(name + "." + key), loader).get(name + "." + key);
     }
 
     /** Returns the class loader of the class that requested the store, or null. */
@@ -108,6 +117,25 @@ public final class StoreSettings {
                 LocationKeys.check(each.key(), each.value());
             } catch (LocationException e) {
                 throw new SettingException(each, e.reason());
+            }
+        }
+    }
+
+    /**
+     * Rejects those of some properties that have a value, unless the property that they depend on is set.
+     *
+     * @param remedy completes "Set it to"
+     */
+    void checkHaveEffect(Collection<String> properties, String needed, String remedy) {
+        if (find(needed) != null) {
+            return;
+        }
+        for (String each : properties) {
+            Setting setting = find(each);
+            if (setting != null && !setting.value().isBlank()) {
+                throw new IllegalArgumentException("Cannot open store " + name + ": " + setting.key() + " ("
+                        + setting.origin() + ") has no effect without " + prefix(name) + needed + ". Set it to "
+                        + remedy);
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.store;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Configuration;
+import dev.reknit.runtime.config.StorageKeys;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ExitHook;
@@ -10,9 +11,9 @@ import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.store.internal.CopyAudit;
 import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import dev.reknit.runtime.time.SystemTime;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +41,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static final String JOIN = "joinTransactions";
     private static final String SKIP_ENTRIES = "skipEntries";
     private static final String ACCEPT_LOSS = "acceptLoss";
-    private static final List<String> SHIPPING_KEYS =
-            List.of("ship.to", "ship.every", "ship.maxLoss", "ship.timeout", "ship.quorum", "ship.lease");
+    private static final String BACKUP_TO = "backup.to";
     private static final String NEEDS_SHIPPING =
             "needs reknit-shipping. Add it to the dependencies, and keep its classes if a tool shrinks the jar";
 
@@ -82,7 +81,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final Set<String> locatedInHost = new HashSet<>();
 
     /** Set by {@link #redirect}; null unless a test has replaced the configured stores. */
-    private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
+    private volatile @Nullable StoreRedirection redirection;
 
     private final StoreClosings closings;
 
@@ -121,7 +120,12 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public synchronized Store named(String name, @Nullable ClassLoader loader) {
         Store known = ordinary.get(name);
-        return known != null ? known : register(name, openPrepared(name, prepareOpening(name, loader)));
+        if (known != null) {
+            return known;
+        }
+        Opening opening = prepareOpening(name, loader);
+        checkHasNoPredecessor(opening);
+        return register(name, openPrepared(name, opening));
     }
 
     /**
@@ -146,7 +150,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * settings, only {@code onFailure} and {@code ship} apply; they are read from the {@code reknit.properties} that
      * the thread's context class loader finds.
      *
-     * @throws IllegalStateException if a store of that name already exists, or the stores are being closed
+     * @throws IllegalStateException if a store of that name already exists, the stores are being closed, or the locks
+     *     are in use and would move to the server of this store
      */
     public synchronized void bind(String name, Store store) {
         closings.checkNotClosing(name);
@@ -155,13 +160,12 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                     "There is a store " + name + " already, in " + ordinary.get(name) + ". Bind before its first use.");
         }
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        environment.configuration().checkStore(name, loader);
-        StoreSettings settings = settings(name, loader);
+        StoreSettings settings = checkedSettings(name, providers(loader), loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         joinsByName.put(name, settings.flag(JOIN, false));
-        register(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
         LeaseRegistry.of(environment)
                 .storeBound(name, store.files() instanceof RemoteFolder remote ? remote::openLocks : null);
+        register(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
         bound.add(name);
         toBindAgain.remove(name);
     }
@@ -231,6 +235,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             StoreSettings settings = beginOpening(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).share(settings));
             known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
+            if (known.isPresent() && !settings.textOfPart(BACKUP_TO).isEmpty()) {
+                known.get().close();
+                throw new IllegalArgumentException(StoreSettings.prefix(name) + BACKUP_TO + " has no effect on a shared"
+                        + " store. Remove the backup properties, and back up its database or schedule reknit backup");
+            }
             known.ifPresent(each -> addHook());
             shared.put(name, known);
         }
@@ -308,14 +317,24 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         StoreSettings settings = beginOpening(name, providers, loader);
         StoreProvider provider = provider(providers, settings);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
-        if (settings.text(TYPE, "").isEmpty() && !settings.text("url", "").isEmpty()) {
-            environment.publish(
-                    StoreCode.STORE_URL_IGNORED.at("store " + name, name, "reknit.store." + name + ".type"));
-        }
-        providers.values().forEach(each -> each.reportIgnored(settings, environment));
         decorators(settings).forEach(each -> each.validate(settings));
         decorators(settings).forEach(each -> each.prepare(settings, environment));
         return new Opening(provider, settings, onFailure);
+    }
+
+    /** Keeps a store whose volume or database was lost from starting empty beside its backups or its site. */
+    private static void checkHasNoPredecessor(Opening opening) {
+        StoreSettings settings = opening.settings;
+        boolean hasBackups = !settings.textOfPart(BACKUP_TO).isEmpty();
+        boolean hasCopies = hasBackups || !settings.textOfPart("ship.to").isEmpty();
+        String location = hasCopies ? opening.provider.locationIfNew(settings) : null;
+        if (location != null) {
+            // The site comes first, since it has the later state.
+            decorators(settings).forEach(each -> each.checkNew(settings, location));
+            if (hasBackups) {
+                CopyAudit.all().forEach(each -> each.checkNew(settings, location));
+            }
+        }
     }
 
     /** Opens a store. If that fails, {@code onFailure} may allow a read-only one, unless it is locked or damaged. */
@@ -348,15 +367,21 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             throw new IllegalStateException("Store " + name + " was bound by the application and closed by "
                     + "Reknit.shutdown(). Bind it again, or shut down after the last use of its objects.");
         }
-        environment.configuration().checkStore(name, loader);
         boolean wereWithdrawn = Host.areSettingsWithdrawn(); // A container may start while the settings are read.
-        StoreSettings settings = settings(name, providers, loader);
+        StoreSettings settings = checkedSettings(name, providers, loader);
         checkLocated(settings, wereWithdrawn || Host.areSettingsWithdrawn());
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
         joinsByName.put(name, settings.flag(JOIN, settings.isExact()));
         return settings;
+    }
+
+    /** Returns the settings of a store, unless one is misspelt, malformed or without effect. */
+    private StoreSettings checkedSettings(
+            String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
+        return StoreChecks.checked(
+                name, environment.configuration(), providers, loader, () -> settings(name, providers, loader));
     }
 
     /** Keeps a thread that outlives its container from continuing in an empty store in the default folder. */
@@ -381,7 +406,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             throw settings.refused(
                     TYPE, standby ? NEEDS_SHIPPING : "allowed: " + String.join(", ", providers.keySet()));
         }
-        settings.checkTargets();
         return provider;
     }
 
@@ -426,8 +450,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         List<StoreDecorator> found = Parts.of(StoreDecorator.class, settings.loader());
         List<String> shipping = Providers.bundled(StoreDecorator.class.getSimpleName());
         if (found.stream().noneMatch(each -> shipping.contains(each.getClass().getName()))) {
-            for (String key : SHIPPING_KEYS) {
-                if (!settings.textOfPart(key).isEmpty()) {
+            for (String key : StorageKeys.OF_PARTS) {
+                if (key.startsWith("ship.") && !settings.textOfPart(key).isEmpty()) {
                     // The message omits the value, which may contain a password.
                     throw new IllegalArgumentException(
                             "reknit.store." + settings.name() + "." + key + " " + NEEDS_SHIPPING);
@@ -464,23 +488,24 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Replaces configured stores with plain folder stores that have no backups or shipping, to isolate a test.
+     * Isolates the stores of a test from those of the application.
      *
-     * @param folders returns the folder for a store's settings, the same each time, or null to open it as configured
      * @hidden Internal; not part of the API.
      */
-    public void redirect(Function<StoreSettings, @Nullable Path> folders) {
-        redirection = folders;
+    public void redirect(StoreRedirection test) {
+        redirection = test;
     }
 
-    /** Marks the name as used, and returns its configuration, which has only a folder if the store is redirected. */
+    /** Marks the name as used, and returns its configuration, or else the part of it that a test may use. */
     private Configuration useConfiguration(String name, @Nullable ClassLoader loader) {
         unusedSettings.used(name, loader);
         Configuration configured = environment.configuration();
-        Function<StoreSettings, @Nullable Path> folders = redirection;
-        Path folder =
-                folders == null ? null : folders.apply(new StoreSettings(name, "", words(loader), loader, configured));
-        return folder == null ? configured : configured.only("reknit.store." + name + ".folder", folder.toString());
+        StoreRedirection test = redirection;
+        if (test == null) {
+            return configured;
+        }
+        Set<String> properties = StoreChecks.withParts(words(loader));
+        return configured.only(test.apply(name, configured.named(StoreSettings.prefix(name), properties, loader)));
     }
 
     /**
@@ -492,7 +517,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return words(providers(loader));
     }
 
-    private static Set<String> words(Map<String, StoreProvider> providers) {
+    static Set<String> words(Map<String, StoreProvider> providers) {
         TreeSet<String> words = new TreeSet<>(
                 List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, ACCEPT_LOSS, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));

@@ -46,7 +46,8 @@ class OpeningAndShutdownTest {
     }
 
     @Test
-    void boundStore_readsShippingSettingsFromTheClassPath(Environment environment) throws IOException {
+    void boundStore_readsShippingSettingsFromTheClassPath() throws IOException {
+        Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         try (URLClassLoader loader = loaderWith("reknit.store.a.ship.to = ${SITE}")) {
@@ -55,6 +56,45 @@ class OpeningAndShutdownTest {
         } finally {
             thread.setContextClassLoader(before);
         }
+    }
+
+    @Test
+    void applicationsLocations_areHiddenFromATest(Environment environment) throws IOException {
+        Path real = Files.createDirectory(folder.resolve("real"));
+        String settings = """
+                reknit.store.a.folder = REAL/store
+                reknit.store.a.encryption = file:REAL/keys
+                reknit.store.a.backup.to = REAL/backups
+                reknit.store.a.backup.every = 1h
+                reknit.store.a.ship.to = REAL/site
+                reknit.store.a.onFailure = FAIL
+                reknit.store.b.folder = REAL/b
+                reknit.store.b.ship.to = REAL/site
+                reknit.locks.folder = REAL/locks
+                """.replace("REAL", real.toString().replace('\\', '/'));
+        Reknit.configuration().set("reknit.store.b.folder", folder.resolve("own").toString());
+        Stores stores = Stores.of(environment);
+        try (URLClassLoader loader = loaderWith(settings)) {
+            stores.named("a", loader);
+            stores.named("b", loader);
+            LeaseRegistry.of(environment).lock("a", loader);
+
+            assertThat(stores.settings("a", loader).textOfPart("backup.to")).isEmpty();
+            assertThat(stores.settings("a", loader).text("onFailure", "")).isEqualTo("FAIL");
+            assertThat(LeaseRegistry.of(environment).isInMemory()).isTrue();
+        }
+        Reknit.shutdown();
+
+        assertThat(real).isEmptyDirectory();
+        assertThat(folder.resolve("own")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void misspeltLockSetting_failsTheLeadersCall_insteadOfSkippingIt() {
+        Reknit.configuration().set("reknit.locks.foldr", folder.toString());
+        Guard job = Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "a"));
+
+        assertThatThrownBy(() -> job.run(() -> {})).hasMessageContaining("Write reknit.locks.folder");
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.reknit.Durability;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.ConfigurationEvent;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.SystemTime;
@@ -207,7 +206,7 @@ class StoresTest {
         configure("c.encryption", "rot13");
         assertThatThrownBy(() -> stores.named("c"))
                 .hasMessageStartingWith(
-                        "reknit.store.c.encryption = \"rot13\" (set by the program): allowed: none, file:");
+                        "reknit.store.c.encryption = \"***\" (set by the program): allowed: none, file:");
         configure("d.onFailure", "panic");
         assertThatThrownBy(() -> stores.named("d")).hasMessageEndingWith("allowed: FAIL, MEMORY");
         assertThatThrownBy(() -> configure("folder", "here"))
@@ -216,12 +215,59 @@ class StoresTest {
     }
 
     @Test
-    void unknownSettings_areReportedWithTheClosestMatch(RecordedEvents events) {
-        configure("a.foldr", "here", "a.folder", temporary.resolve("a").toString());
-        stores.named("a");
-        assertThat(events.only(ConfigurationEvent.Unmatched.class).reason())
-                .isEqualTo(
-                        "reknit.store.a.foldr = \"here\" (set by the program): there is no foldr, was folder meant?");
+    void misspeltSetting_isRejectedWithTheClosestMatch() {
+        configure("a.encrypton", "hush", "a.folder", temporary.resolve("a").toString());
+
+        assertThatThrownBy(() -> stores.named("a"))
+                .hasMessageContainingAll("reknit.store.a.encrypton", "set by the program", "reknit.store.a.encryption")
+                .hasMessageNotContaining("hush");
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backup.every=1h, without reknit.store.a.backup.to",
+        "ship.maxLoss=0s, without reknit.store.a.ship.to",
+        "backup.to=nowhere backup.every=hourly, backup.every",
+        "backup.to=nowhere backup.keep=7, backup.keep",
+        "ship.to=nowhere ship.every=0s, ship.every",
+        "cacheIdle=long, cacheIdle"
+    })
+    void settingWithoutEffectOrMalformed_isRejectedBeforeAnythingIsCreated(String settings, String cause) {
+        configure("a.folder", temporary.resolve("a").toString());
+        for (String each : settings.split(" ", -1)) {
+            String[] parts = each.split("=", 2);
+            configure("a." + parts[0], parts[1].replace("nowhere", temporary.resolve("copies") + ""));
+        }
+
+        assertThatThrownBy(() -> stores.named("a")).hasMessageContaining(cause);
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void emptyTargetsAndOtherStores_doNotKeepAStoreFromOpening() {
+        configure("shard1.backup.to", "", "shard1.backup.every", "1h", "shard1.ship.to", "", "shard1.ship.every", "1s");
+        configure("shard2.encryption", "file:keys", "archive.type", "jdbc", "archive.url", "jdbc:h2:mem:");
+
+        assertThat(append(stores.named("shard1"))).isPositive();
+    }
+
+    @Test
+    void mistakeBesideDataInTheDefaultFolder_namesThatFolder() throws IOException {
+        String name = "misspelt-" + ProcessHandle.current().pid();
+        Path folder = Path.of("reknit-store-" + name).toAbsolutePath();
+        FolderStore.open(DiskFolder.open(folder), FolderStoreSettings.DEFAULTS).close();
+        try {
+            configure(name + ".foldr", temporary.toString());
+
+            assertThatThrownBy(() -> stores.named(name)).hasMessageContainingAll(folder.toString(), "reknit copy");
+        } finally {
+            for (String each : new ReadOnlyFolder(folder).list()) {
+                Files.delete(folder.resolve(each));
+            }
+            Files.deleteIfExists(folder.resolve("lock"));
+            Files.delete(folder);
+        }
     }
 
     @Test

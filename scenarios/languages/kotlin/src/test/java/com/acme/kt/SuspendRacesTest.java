@@ -4,16 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.kt.Launcher.Call;
 import dev.reknit.LockedException;
+import dev.reknit.runtime.Reknit;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import kotlin.coroutines.CoroutineContext;
 import kotlin.coroutines.EmptyCoroutineContext;
 import kotlinx.coroutines.Dispatchers;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Cancellation races with attempts on real threads. The assertions hold for every interleaving. */
 class SuspendRacesTest {
+    private static final String LOCKS = "reknit.locks.type";
+
+    @BeforeAll
+    static void lockOnThisMachine() {
+        Reknit.configuration().set(LOCKS, "folder");
+    }
+
+    @AfterAll
+    static void removeTheSetting() {
+        Reknit.configuration().remove(LOCKS);
+    }
+
     @Test
     void everyCallEnds_andNoPermitIsLostOrShared() throws Exception {
         Exclusive exclusive = new Exclusive();

@@ -1,10 +1,8 @@
 package dev.reknit.cluster.internal.config;
 
-import dev.reknit.cluster.ClusterCode;
 import dev.reknit.cluster.internal.protocol.Peer;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.Values;
-import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.store.FolderStoreProvider;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -13,8 +11,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -75,6 +71,7 @@ public record ClusterSettings(
     private static final String COMPARE_EVERY = "compareEvery";
     private static final String SNAPSHOT_EVERY = "snapshotEvery";
     private static final String STAND_INS = "standIns";
+    private static final String ENCRYPTED_VOLUME = "encryptedVolume";
     public static final Set<String> PROPERTIES = Set.of(
             MEMBERS,
             MEMBER,
@@ -86,7 +83,8 @@ public record ClusterSettings(
             MAX_READ_AGE,
             COMPARE_EVERY,
             SNAPSHOT_EVERY,
-            STAND_INS);
+            STAND_INS,
+            ENCRYPTED_VOLUME);
 
     private static final Pattern NAME = Pattern.compile("[^~/\\\\,]+");
     private static final Pattern ADDRESS = Pattern.compile("(?:([\\w.-]+|\\[[\\w:.%]+]):)?(\\d{1,5})");
@@ -104,13 +102,22 @@ public record ClusterSettings(
         String address = settings.choice(ROLE, Role.VOTER) == Role.VOTER
                 ? voterAddress(settings, members, self)
                 : listenerAddress(settings, members, self);
+        InetSocketAddress bind = bind(settings, address);
+        FolderStoreSettings files = FolderStoreSettings.of(settings);
+        if (!settings.flag(ENCRYPTED_VOLUME, false) && files.keys() != null) {
+            throw settings.refused(
+                    "encryption",
+                    "a cluster encrypts its backups, but not its Raft log and snapshots. Keep this property, put the"
+                            + " folder on an encrypted volume, and set reknit.store." + settings.name() + "."
+                            + ENCRYPTED_VOLUME + " = on");
+        }
         return new ClusterSettings(
                 settings.name(),
                 members,
                 self,
                 address,
                 folder(settings, self),
-                bind(settings, address),
+                bind,
                 duration(settings, TIMEOUT, "10s", "1s", "5m"),
                 duration(settings, ELECTION_TIMEOUT, "1s", "200ms", "1m"),
                 duration(settings, MAX_READ_AGE, "0s", "0s", "24h"),
@@ -118,8 +125,8 @@ public record ClusterSettings(
                 settings.number(SNAPSHOT_EVERY, 10, Integer.MAX_VALUE, 10_000),
                 settings.flag(STAND_INS, true),
                 settings.loader(),
-                Tls.of(settings),
-                FolderStoreSettings.of(settings));
+                Tls.of(settings, bind),
+                files);
     }
 
     /** Whether the store is a plain folder, because it has no other members. */
@@ -127,22 +134,17 @@ public record ClusterSettings(
         return members(settings).size() < 2 && settings.choice(ROLE, Role.VOTER) == Role.VOTER;
     }
 
-    /**
-     * Returns the key of the setting whose absence would make a member of a cluster acknowledge calls alone; null if the
-     * store is meant to run alone.
-     */
-    public static @Nullable String aloneByMistake(StoreSettings settings) {
-        String type = settings.text("type", "");
+    /** Rejects a {@linkplain #isStandalone standalone} store whose settings show that it has other members. */
+    public static void checkIsMeantToRunAlone(StoreSettings settings) {
         String self = settings.text(MEMBER, "");
-        String prefix = "reknit.store." + settings.name() + ".";
-        String list = settings.text(MEMBERS, "").strip();
-        if (!type.equals(TYPE)) {
-            return type.isEmpty() && !(list.isEmpty() && self.isEmpty()) ? prefix + "type" : null;
-        }
         // A list ends with a comma if its line lacks the backslash that would continue it.
-        boolean incomplete =
-                list.endsWith(",") || (!self.isEmpty() && !members(settings).containsKey(self));
-        return incomplete ? prefix + MEMBERS : null;
+        if (settings.text(MEMBERS, "").endsWith(",")
+                || (!self.isEmpty() && !members(settings).containsKey(self))) {
+            throw new IllegalArgumentException("Store " + settings.name()
+                    + " has the settings of a cluster member, but would acknowledge calls alone. Set reknit.store."
+                    + settings.name() + "." + MEMBERS
+                    + " to a list of all members, including this one, or set the type to folder to run alone");
+        }
     }
 
     private static String voterAddress(StoreSettings settings, Map<String, String> members, String self) {
@@ -244,18 +246,6 @@ public record ClusterSettings(
 
     public boolean isListener() {
         return !members.containsKey(self);
-    }
-
-    /** Returns the warnings about insecure settings. */
-    public List<Notice> warnings() {
-        List<Notice> all = new ArrayList<>();
-        if (tls == null && !bind.getAddress().isLoopbackAddress()) {
-            all.add(ClusterCode.CLUSTER_UNAUTHENTICATED.with(bind, "reknit.store." + name + ".secret"));
-        }
-        if (files.keys() != null) {
-            all.add(ClusterCode.CLUSTER_FILES_UNENCRYPTED.with(folder));
-        }
-        return all;
     }
 
     /** Returns the folder that the store used before it was replicated. */

@@ -1,6 +1,7 @@
 package dev.reknit.cluster.internal.config;
 
 import dev.reknit.runtime.store.StoreSettings;
+import java.net.InetSocketAddress;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -55,9 +56,15 @@ public final class Tls {
                 .build();
     }
 
-    /** Returns the TLS configuration of a store, or null if no credentials are configured. */
-    static @Nullable Tls of(StoreSettings settings) {
-        boolean bySecret = isAnySet(settings, SharedSecret.SECRET, SharedSecret.SECONDARY);
+    /**
+     * Returns the TLS configuration of a store, or null if it needs none.
+     *
+     * @throws IllegalArgumentException if the member listens on a network without credentials or {@code secret = none}
+     */
+    static @Nullable Tls of(StoreSettings settings, InetSocketAddress bind) {
+        boolean isOpen = settings.text(SharedSecret.SECRET, "").equals("none");
+        boolean bySecret =
+                isAnySet(settings, SharedSecret.SECONDARY) || (!isOpen && isAnySet(settings, SharedSecret.SECRET));
         boolean byCertificates = isAnySet(settings, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
         if (bySecret && byCertificates) {
             throw new IllegalArgumentException(
@@ -65,6 +72,13 @@ public final class Tls {
         } else if (bySecret) {
             return new Tls(
                     new SharedSecret(settings), GrpcTlsConfig.newBuilder().setProtocols("TLSv1.3"));
+        }
+        // An address that does not resolve fails when the member binds it.
+        if (!byCertificates && !isOpen && !bind.isUnresolved() && !bind.getAddress().isLoopbackAddress()) {
+            throw new IllegalArgumentException("Store " + settings.name() + " would let anyone who reaches " + bind
+                    + " read and change all objects. Set reknit.store." + settings.name() + "." + SharedSecret.SECRET
+                    + " to file:<path> or env:<environment variable>, or to none if the network is protected otherwise"
+                    + " or the running members have no secret");
         }
         return byCertificates ? new Tls(new PemFiles(settings), GrpcTlsConfig.newBuilder()) : null;
     }

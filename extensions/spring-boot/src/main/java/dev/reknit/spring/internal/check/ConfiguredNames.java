@@ -2,6 +2,8 @@ package dev.reknit.spring.internal.check;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Configured;
+import dev.reknit.LeaderOnly;
+import dev.reknit.Locked;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Defaults;
@@ -9,13 +11,16 @@ import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.spring.SpringCode;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
 import dev.reknit.spring.internal.settings.HttpSettings;
 import dev.reknit.spring.internal.settings.RuntimeKeys;
 import java.lang.annotation.Annotation;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +34,7 @@ import org.springframework.core.annotation.AnnotationUtils;
 
 /** Matches the names of configured stores and configurations with those that the application's code uses. */
 public final class ConfiguredNames {
-    private static final Pattern STORE = Pattern.compile("reknit\\.store\\.(.+?)(\\.(backup|ship))?\\.[^.]+");
+    private static final Pattern STORE = Pattern.compile("reknit\\.store\\.(.+?)(\\.(backup|ship|workflows))?\\.[^.]+");
     private static final Pattern CONFIG = Pattern.compile(Defaults.CONFIGS + "([^/]+)/.*");
 
     private final List<Setting> settings;
@@ -69,6 +74,25 @@ public final class ConfiguredNames {
         boolean located = !store.text("type", store.text("folder", "")).isEmpty();
         if (located && stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
             stores.named(name, loader);
+        }
+    }
+
+    /** Opens the lock store if a bean needs one, so that a missing or wrong setting fails the start. */
+    public void startLocks() {
+        List<Class<?>> locking = new ArrayList<>();
+        Environment trial = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        trial.configuration().supply(settings, loader, RuntimeKeys::canonical);
+        for (Class<?> bean : classes.ofBeans()) {
+            BeanMethods.forEach(bean, method -> {
+                if (Stream.of(Locked.class, LeaderOnly.class)
+                        .anyMatch(each ->
+                                method.annotation(each) != null && method.configured(each, bean, trial) != null)) {
+                    locking.add(bean);
+                }
+            });
+        }
+        if (!locking.isEmpty()) {
+            LeaseRegistry.of(Environment.system()).prepare(locking.get(0).getClassLoader());
         }
     }
 

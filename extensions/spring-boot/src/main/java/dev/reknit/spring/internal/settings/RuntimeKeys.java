@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.FormerSettings;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Spelling;
+import dev.reknit.runtime.config.StorageKeys;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.lock.LeaseRegistry;
@@ -38,8 +39,6 @@ public final class RuntimeKeys {
 
     private static final Pattern SEPARATORS = Pattern.compile("[^\\p{L}\\p{N}]");
     private static final Pattern INNER_CAPITAL = Pattern.compile("(?<=[a-z])(?=[A-Z])");
-    private static final Pattern WORD_START = Pattern.compile("-(\\w)");
-    private static final List<String> STORE_PARTS = List.of("backup", "ship");
     private static final List<String> WHOLE = List.of(Key.ENABLED, Key.ORDER, Key.CONFIGURATION);
     private static final List<String> OF_RUNTIME =
             List.of("enabled", "compatibility", "overrides", "configs", "methods", "stores", "locks", "cloud", "http");
@@ -192,10 +191,6 @@ public final class RuntimeKeys {
                                         + "; write package, class and method, as in REKNIT_METHODS_COM_ACME_MIRROR_FETCH_RETRY_DELAY"));
     }
 
-    /**
-     * Translates a property of a store. Properties of backups and shipping are not checked here, but when the store
-     * opens.
-     */
     private String ofStore(List<String> elements) {
         if (!StateArtifacts.HAS_STORES) {
             throw new IllegalArgumentException("a store needs the dependency dev.reknit:reknit-durable");
@@ -205,19 +200,8 @@ public final class RuntimeKeys {
                 return former; // The runtime rejects it with the new name.
             }
         }
-        // ORDER_BACKUP_FOLDER is the folder of the store order-backup.
-        if (elements.size() > 1
-                && STORE_PARTS.contains(elements.get(0))
-                && !List.of("folder", "type", "backup", "ship").contains(elements.get(1))) {
-            String property = String.join("-", elements.subList(1, elements.size()));
-            return elements.get(0) + "."
-                    + WORD_START
-                            .matcher(property)
-                            .replaceAll(found -> found.group(1).toUpperCase(Locale.ROOT));
-        }
         Set<String> known = new TreeSet<>(Stores.words(loader));
-        STORE_PARTS.forEach(each -> known.add(each + ".to"));
-        known.addAll(List.of("workflows.concurrency", "workflows.execute"));
+        known.addAll(StorageKeys.OF_PARTS);
         return among(known, elements, "a store");
     }
 

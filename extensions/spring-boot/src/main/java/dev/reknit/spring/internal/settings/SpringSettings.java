@@ -2,6 +2,7 @@ package dev.reknit.spring.internal.settings;
 
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.config.StorageKeys;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.MaxAttempts;
@@ -42,6 +43,7 @@ import org.springframework.util.StringUtils;
  */
 public final class SpringSettings {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("reknit");
+    private static final String IN = " in ";
     private static final Pattern UNRESOLVED = Pattern.compile("placeholder (?:reference )?'([^']*)'");
 
     /** Sections whose values are never secret. */
@@ -76,12 +78,40 @@ public final class SpringSettings {
         for (ConfigurationPropertySource each : ConfigurationPropertySources.get(read.environment)) {
             if (each instanceof IterableConfigurationPropertySource source) {
                 source.stream().filter(PREFIX::isAncestorOf).forEach(name -> read.add(source, name));
+                source.stream().forEach(name -> read.checkPrefix(source, name));
             }
         }
         SettingException.throwAny(read.wrong);
         List<Setting> all = List.copyOf(read.settings.values());
         HttpSettings.inherited(all).forEach(each -> read.settings.putIfAbsent(canonical(each.key()), each));
         return List.copyOf(read.settings.values());
+    }
+
+    /** Returns the name of the Spring property that a setting was read from, or else its key. */
+    public static String propertyOf(Setting setting) {
+        int end = setting.origin().indexOf(IN);
+        return end < 0 ? setting.key() : setting.origin().substring(0, end);
+    }
+
+    /** Rejects a property of a store or the locks whose prefix is misspelt. The runtime checks those of the process. */
+    private void checkPrefix(ConfigurationPropertySource source, ConfigurationPropertyName name) {
+        if (PREFIX.isAncestorOf(name) || isOfProcess(source)) {
+            return;
+        }
+        for (String each : List.of("reknit.stores.", "reknit.locks.")) {
+            ConfigurationProperty property =
+                    StorageKeys.resembles(name.toString(), each) ? source.getConfigurationProperty(name) : null;
+            if (property != null) {
+                Setting shown = new Setting(name.toString(), "******", place(property));
+                wrong.add(new SettingException(shown, "not a property; begin it with " + each + ", or remove it"));
+            }
+        }
+    }
+
+    private static boolean isOfProcess(ConfigurationPropertySource source) {
+        return source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource
+                || (source.getUnderlyingSource() instanceof PropertySource<?> known
+                        && known.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
     }
 
     private void add(ConfigurationPropertySource source, ConfigurationPropertyName element) {
@@ -103,14 +133,11 @@ public final class SpringSettings {
         } catch (IllegalArgumentException unknown) {
             // System properties and environment variables may also hold the runtime's own keys, or unrelated variables
             // that merely begin with REKNIT_.
-            boolean ofProcess = variable
-                    || (source.getUnderlyingSource() instanceof PropertySource<?> known
-                            && known.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
             boolean unrelated = section.equals("http")
                     ? !environment.containsProperty("reknit.http.enabled")
                             && !environment.containsProperty("reknit.http.mode")
                     : !OF_POLICIES.contains(section) && !section.equals("stores");
-            if (!ofProcess || !unrelated) {
+            if (!isOfProcess(source) || !unrelated) {
                 wrong.add(new SettingException(shown, String.valueOf(unknown.getMessage())));
             }
             return;
@@ -160,7 +187,7 @@ public final class SpringSettings {
                             : "cannot be bound; write a single value, or a list without gaps"));
             return;
         }
-        Setting setting = new Setting(key, value, name + " in " + shown.origin());
+        Setting setting = new Setting(key, value, name + IN + shown.origin());
         try {
             // Check the location now, because a store or lock may be opened only much later.
             LocationKeys.check(key, value);

@@ -2,44 +2,52 @@ package dev.reknit.spring.internal.stores;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.lock.LeaseRegistry;
-import dev.reknit.runtime.store.StoreSettings;
+import dev.reknit.runtime.store.StoreRedirection;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.spring.internal.settings.SpringSettings;
 import dev.reknit.spring.internal.settings.StateArtifacts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.env.PropertyResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.FileSystemUtils;
 
 /**
  * The stores, locks, breakers and limits of one test context. Spring caches contexts, so several contexts with the same
- * durable beans are alive at once. A store gets a temporary folder if it has no configured location, or if another
- * context uses its location.
+ * durable beans are alive at once. A store gets a temporary folder unless the test has set its location, and no
+ * other context uses that location. Locks are in memory unless the test has set theirs.
  */
 public final class TestStores {
     public static final String BEAN = "reknitTestStores";
 
+    private static final String DATA_SOURCE = "spring.datasource.url";
     private static final Map<String, TestStores> LOCATIONS = new ConcurrentHashMap<>();
 
     /** The stores of the process, kept here while the stores of a test replace them. Guarded by the class. */
     private static @Nullable Map<Class<?>, Object> replaced;
 
-    private final PropertyResolver properties;
+    private final ConfigurableEnvironment properties;
     private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
-    private final Map<String, Optional<Path>> folders = new ConcurrentHashMap<>();
+    private final Map<String, Path> folders = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> claims = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
     private @Nullable Path root;
 
-    public TestStores(PropertyResolver properties) {
+    public TestStores(ConfigurableEnvironment properties) {
         this.properties = properties;
     }
 
@@ -49,8 +57,9 @@ public final class TestStores {
         if (test != null) {
             Map<Class<?>, Object> previous = system.switchParts(test.parts);
             replaced = replaced == null ? previous : replaced;
+            LeaseRegistry.of(system).isolate(test::isOfTest);
             if (StateArtifacts.HAS_STORES) {
-                Stores.of(system).redirect(test::folder);
+                Stores.of(system).redirect(new StoreRedirection(test::isOfTest, test::claim, test::folder));
             }
         } else if (replaced != null) {
             system.switchParts(replaced);
@@ -58,49 +67,54 @@ public final class TestStores {
         }
     }
 
-    /** Adds a lock folder unless locks are configured, so that an idle context does not remain the leader. */
-    public List<Setting> withLocks(List<Setting> settings, @Nullable ClassLoader loader) {
-        String prefix = "reknit.locks.";
-        String origin = "test context";
-        boolean configured = settings.stream().anyMatch(each -> each.key().startsWith(prefix))
-                || Environment.system()
-                        .configuration()
-                        .named(prefix, LeaseRegistry.words(loader), loader)
-                        .values()
-                        .stream()
-                        .anyMatch(each ->
-                                !each.origin().equals(origin) && !each.origin().startsWith(prefix));
-        List<Setting> all = new ArrayList<>(settings);
-        if (!configured) {
-            all.add(new Setting(prefix + "folder", root().resolve("locks").toString(), origin));
+    /** A test that names the context's database also names the stores and locks that the application keeps in it. */
+    private boolean isOfTest(Setting setting) {
+        boolean isInDatabase =
+                setting.key().endsWith(".type") && setting.value().strip().equals("jdbc");
+        return setting.isOfJvm()
+                || isSetByTest(SpringSettings.propertyOf(setting))
+                || (isInDatabase && isSetByTest(DATA_SOURCE));
+    }
+
+    /**
+     * Returns whether a property comes from a source that precedes the environment variables and the application's
+     * files. Spring puts all sources of a test there, and only two of the application.
+     */
+    private boolean isSetByTest(String property) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt(property, '.');
+        for (ConfigurationPropertySource each : ConfigurationPropertySources.get(properties)) {
+            String source = each.getUnderlyingSource() instanceof PropertySource<?> named ? named.getName() : "";
+            if (source.equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
+                break;
+            }
+            if (each.getConfigurationProperty(name) != null) {
+                return !source.equals("spring.application.json") && !source.startsWith("bootstrapProperties");
+            }
         }
-        return all;
+        return false;
     }
 
-    private @Nullable Path folder(StoreSettings store) {
-        return folders.computeIfAbsent(
-                        store.name(),
-                        name -> claim(store)
-                                ? Optional.empty()
-                                : Optional.of(root().resolve("store-" + count.incrementAndGet())))
-                .orElse(null);
+    private Path folder(String store) {
+        return folders.computeIfAbsent(store, name -> root().resolve("store-" + count.incrementAndGet()));
     }
 
-    private boolean claim(StoreSettings store) {
-        String type = store.text("type", "folder");
+    /** Returns whether this context may use a location. The first answer for a store stays. */
+    private boolean claim(String store, Map<String, Setting> settings) {
+        BinaryOperator<String> text = (property, otherwise) -> Optional.ofNullable(settings.get(property))
+                .map(each -> each.value().strip())
+                .orElse(otherwise);
+        String type = text.apply("type", "folder");
+        String folder = text.apply("folder", "");
         String location;
         if (type.equals("jdbc")) {
             // Without a URL the database is embedded, and belongs to this context.
-            location =
-                    store.name() + " " + store.text("url", properties.getProperty("spring.datasource.url", toString()));
-        } else if (!store.text("folder", "").isEmpty()) {
-            location = store.path("folder", "").toAbsolutePath().normalize().toString();
-        } else if (type.equals("folder")) {
-            return false;
+            location = store + " " + text.apply("url", properties.getProperty(DATA_SOURCE, toString()));
+        } else if (!folder.isEmpty()) {
+            location = Locations.path(folder).toAbsolutePath().normalize().toString();
         } else {
-            location = store.name() + " " + type;
+            location = store + " " + type;
         }
-        return LOCATIONS.computeIfAbsent(location, free -> this) == this;
+        return claims.computeIfAbsent(store, name -> LOCATIONS.computeIfAbsent(location, free -> this) == this);
     }
 
     private synchronized Path root() {

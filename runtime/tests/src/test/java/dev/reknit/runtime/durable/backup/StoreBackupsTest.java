@@ -231,18 +231,14 @@ class StoreBackupsTest {
 
     @Test
     void invalidSchedule_isRejectedEachTime() {
-        System.setProperty("reknit.store.default.backup.to", "backups");
-        System.setProperty("reknit.store.default.backup.keep", "7 days");
         try (World world = new World(disk)) {
+            schedule(world, Map.of("to", "backups", "keep", "7 days"));
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> new Stock("north"))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining("allowed: rules such as 24 hourly, 7 daily, 12 monthly");
             }
             assertThat(world.events(StoreEvent.Ended.class)).isEmpty();
-        } finally {
-            System.clearProperty("reknit.store.default.backup.to");
-            System.clearProperty("reknit.store.default.backup.keep");
         }
     }
 
