@@ -27,8 +27,7 @@ final class TemporaryStores implements AutoCloseable {
     /** Redirects all stores and locks, except those whose location is among the test's own settings. */
     TemporaryStores(Environment environment, Predicate<Setting> isOfTest) {
         stores = Stores.of(environment);
-        stores.redirect(new StoreRedirection(
-                isOfTest, (name, settings) -> true, this::folder));
+        stores.redirect(new StoreRedirection(isOfTest, (name, settings) -> true, this::folder));
         LeaseRegistry.of(environment).isolate(isOfTest);
     }
 

@@ -78,7 +78,8 @@ public final class ReknitApplication
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         StateArtifacts.check(context);
-        TestStores testStores = beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
+        TestStores testStores =
+                beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
         if (testStores != null || beans.containsBeanDefinition(WeavingCheck.BEAN)) {
             lifecycle = new ContextLifecycle(context, testStores, this::activate);
         }

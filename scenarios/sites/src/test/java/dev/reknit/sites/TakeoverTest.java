@@ -421,7 +421,8 @@ class TakeoverTest {
         assertThatThrownBy(() -> book("", "ship.to=" + at("first/in"))).hasMessageContaining("another disk");
         try (Program program =
                 new Program("reknit.store.default.", List.of("folder=" + at("first"), "ship.every=1h"))) {
-            assertThatThrownBy(() -> ledger(program)).hasMessageContaining("no effect without reknit.store.default.ship.to");
+            assertThatThrownBy(() -> ledger(program))
+                    .hasMessageContaining("no effect without reknit.store.default.ship.to");
         }
         assertThatThrownBy(() -> book("", "ship.every=0s")).hasMessageContaining("allowed: 1ms to");
         assertThatThrownBy(() -> book("", "onFailure=memory")).hasMessageContaining("after a takeover");

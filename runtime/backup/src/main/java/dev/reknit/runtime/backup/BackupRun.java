@@ -139,8 +139,7 @@ final class BackupRun {
         boolean unused = verification.areWhole(index.select(place -> suspects.contains(place.pack())));
         Manifest previous = previous().orElse(null);
         boolean isIntact = (previous == null
-                        || (verification.areWhole(previous.list())
-                                && verification.areWhole(sample(previous, reader))))
+                        || (verification.areWhole(previous.list()) && verification.areWhole(sample(previous, reader))))
                 && verification.areWhole(due(reader));
         if (!isIntact) {
             // Damage seldom comes alone, and this backup may share any chunk.

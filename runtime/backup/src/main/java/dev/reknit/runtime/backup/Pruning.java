@@ -145,7 +145,9 @@ final class Pruning {
      * Reads a successor back. Chunks that all expired backups share with it are not read, because damage to such a
      * chunk would affect the expired backups equally.
      */
-    private static boolean isIntact(Manifest successor, List<Manifest> expired, ChunkReader reader, BackupVerification verification) throws IOException {
+    private static boolean isIntact(
+            Manifest successor, List<Manifest> expired, ChunkReader reader, BackupVerification verification)
+            throws IOException {
         // First verify the chunks that hold its list of files, and then those of the files.
         if (!verification.areWhole(successor.list())) {
             return false;

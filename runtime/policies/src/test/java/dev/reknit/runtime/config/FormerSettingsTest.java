@@ -46,23 +46,36 @@ class FormerSettingsTest {
 
         World withProperty = new World(folder);
         withProperty.properties.setProperty(key, value);
-        assertRejected(() -> withProperty.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null), "system property", remedy);
+        assertRejected(
+                () -> withProperty.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null),
+                "system property",
+                remedy);
 
         World withVariable = new World(folder);
         String variable = key.replaceAll("\\W", "_").toUpperCase(Locale.ROOT);
         withVariable.environment.put(variable, value);
-        assertRejected(() -> withVariable.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null), variable, remedy);
+        assertRejected(
+                () -> withVariable.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null),
+                variable,
+                remedy);
 
         Path classes = Files.createDirectory(folder.resolve("classes"));
         Files.writeString(classes.resolve("reknit.properties"), key + "=" + value);
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, null)) {
-            assertRejected(() -> new World(folder).configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, loader), ":1", remedy);
+            assertRejected(
+                    () -> new World(folder)
+                            .configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, loader),
+                    ":1",
+                    remedy);
         }
 
         World withFile = new World(folder);
         withFile.write(key + "=" + value);
-        assertRejected(() -> withFile.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null), withFile.file + ":1", remedy);
+        assertRejected(
+                () -> withFile.configuration.checkKeys("store shop", "reknit.store.shop.", PROPERTIES, null),
+                withFile.file + ":1",
+                remedy);
     }
 
     @Test
@@ -80,7 +93,9 @@ class FormerSettingsTest {
         world.configuration.set("reknit.store.patience.encryption", "env:KEYS");
         world.configuration.set("reknit.store.patience.folder", "variable:data");
 
-        assertThatNoException().isThrownBy(() -> world.configuration.checkKeys("store patience", "reknit.store.patience.", PROPERTIES, null));
+        assertThatNoException()
+                .isThrownBy(() ->
+                        world.configuration.checkKeys("store patience", "reknit.store.patience.", PROPERTIES, null));
     }
 
     private static void assertRejected(ThrowingCallable use, String origin, String remedy) {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** The most recently used downloads, bounded by their size. Thread-safe. */
 final class ObjectCache<K, V> {
     /** The lower bound leaves room for the blocks that a {@link SiteFile} prefetches, or for two whole objects. */
-    static final long CAPACITY = Math.max(8 << 20, Math.min(24 << 20, Runtime.getRuntime().maxMemory() / 16));
+    static final long CAPACITY =
+            Math.max(8 << 20, Math.min(24 << 20, Runtime.getRuntime().maxMemory() / 16));
 
     private final Map<K, Sized<V>> entries = new LinkedHashMap<>(16, 0.75F, true);
     private long bytes;

@@ -44,6 +44,7 @@ final class Sweeper {
     /** The number of objects that are read back at a time. A process with a larger heap may have written them. */
     private static final int READERS =
             (int) Math.max(1, Math.min(Parallel.TRANSFERS, Runtime.getRuntime().maxMemory() >> 26));
+
     private static final int SCRUB_OBJECTS = 30;
 
     private final Site site;
@@ -99,10 +100,7 @@ final class Sweeper {
                     .forEach(toVerify::add);
         }
         // The results are taken from intactAt.
-        Parallel.map(
-                List.copyOf(toVerify),
-                READERS,
-                each -> readBack(each, needed.getOrDefault(each, List.of()), now));
+        Parallel.map(List.copyOf(toVerify), READERS, each -> readBack(each, needed.getOrDefault(each, List.of()), now));
         toVerify.stream().filter(each -> !intactAt.containsKey(each)).forEach(lost::add);
         if (lost.isEmpty()) {
             delete(obsolete);

@@ -19,7 +19,8 @@ public enum BackupFile {
     /** The name of the empty file that an operator creates to declare a location a backup repository. */
     public static final String INITIALIZED = "initialized";
 
-    private static final Pattern STORED = Pattern.compile("\\d{20}\\.(pack|backup)(\\.(deleted|done|damaged|suspect))?");
+    private static final Pattern STORED =
+            Pattern.compile("\\d{20}\\.(pack|backup)(\\.(deleted|done|damaged|suspect))?");
 
     final FileHeader.Kind kind;
 

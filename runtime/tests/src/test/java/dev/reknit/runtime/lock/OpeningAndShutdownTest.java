@@ -72,7 +72,8 @@ class OpeningAndShutdownTest {
                 reknit.store.b.ship.to = REAL/site
                 reknit.locks.folder = REAL/locks
                 """.replace("REAL", real.toString().replace('\\', '/'));
-        Reknit.configuration().set("reknit.store.b.folder", folder.resolve("own").toString());
+        Reknit.configuration()
+                .set("reknit.store.b.folder", folder.resolve("own").toString());
         Stores stores = Stores.of(environment);
         try (URLClassLoader loader = loaderWith(settings)) {
             stores.named("a", loader);

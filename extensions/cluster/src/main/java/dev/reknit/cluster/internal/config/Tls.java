@@ -74,7 +74,10 @@ public final class Tls {
                     new SharedSecret(settings), GrpcTlsConfig.newBuilder().setProtocols("TLSv1.3"));
         }
         // An address that does not resolve fails when the member binds it.
-        if (!byCertificates && !isOpen && !bind.isUnresolved() && !bind.getAddress().isLoopbackAddress()) {
+        if (!byCertificates
+                && !isOpen
+                && !bind.isUnresolved()
+                && !bind.getAddress().isLoopbackAddress()) {
             throw new IllegalArgumentException("Store " + settings.name() + " would let anyone who reaches " + bind
                     + " read and change all objects. Set reknit.store." + settings.name() + "." + SharedSecret.SECRET
                     + " to file:<path> or env:<environment variable>, or to none if the network is protected otherwise"
