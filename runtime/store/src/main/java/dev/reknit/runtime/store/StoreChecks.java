@@ -1,8 +1,8 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.StorageKeys;
-import dev.reknit.runtime.store.internal.CopyAudit;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class StoreChecks {
         settings.bytes("cacheBytes", 0, 0);
         settings.duration("cacheIdle", Duration.ZERO);
         if (!settings.textOfPart("backup.to").isEmpty()) {
-            CopyAudit.all().forEach(each -> each.validate(settings));
+            Parts.of(StoreLayout.JournalPruner.class).forEach(each -> each.validate(settings));
         }
     }
 

@@ -67,12 +67,18 @@ public final class StoreLayout {
     private StoreLayout() {}
 
     /**
-     * Frees disk space before a store is opened. That requires knowledge of both durable objects and backups, so a
-     * module that depends on both provides the implementation.
+     * Checks the backups of a store and frees disk space, before the store is opened. That requires knowledge of both
+     * durable objects and backups, so a module that depends on both provides the implementation.
      */
     public interface JournalPruner {
         /** Deletes the {@linkplain #retainedBefore retained segments} of a closed store, as far as that loses nothing. */
         void prune(Folder store, StoreSettings settings) throws IOException;
+
+        /** Throws {@link IllegalArgumentException} if a backup setting of a store is not allowed. */
+        default void validate(StoreSettings settings) {}
+
+        /** Throws {@link StoreException} if there are backups of a former store at the location of a new one. */
+        default void checkNew(StoreSettings settings, String location) {}
     }
 
     // ---- kinds of file

@@ -11,7 +11,6 @@ import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
-import dev.reknit.runtime.store.internal.CopyAudit;
 import dev.reknit.runtime.store.lifecycle.StoreClosings;
 import dev.reknit.runtime.time.SystemTime;
 import java.util.ArrayList;
@@ -332,7 +331,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             // The site comes first, since it has the later state.
             decorators(settings).forEach(each -> each.checkNew(settings, location));
             if (hasBackups) {
-                CopyAudit.all().forEach(each -> each.checkNew(settings, location));
+                Parts.of(StoreLayout.JournalPruner.class).forEach(each -> each.checkNew(settings, location));
             }
         }
     }

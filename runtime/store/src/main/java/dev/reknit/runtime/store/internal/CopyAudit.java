@@ -5,15 +5,13 @@ import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.runtime.store.StoreSettings;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds losses that checksums cannot show, because a whole file is missing. That requires knowledge of both durable
- * objects and backups, so a module that depends on both provides the implementation. For the same reason, it also
- * checks the backups of a store before that is opened.
+ * objects and backups, so a module that depends on both provides the implementation.
  */
 public interface CopyAudit {
     /** Returns the audits on the class path; there is none without {@code reknit-durable}. */
@@ -34,12 +32,6 @@ public interface CopyAudit {
     default boolean hasChangesAfter(long position, Folder store, @Nullable KeyProvider keys) {
         return true;
     }
-
-    /** Throws {@link IllegalArgumentException} if a backup setting of a store is not allowed. */
-    default void validate(StoreSettings settings) {}
-
-    /** Throws {@link StoreException} if a store that is about to be created at a location has a predecessor there. */
-    default void checkNew(StoreSettings settings, String location) {}
 
     /** Checks that every backup of a repository has all its chunks, without reading them. */
     Repository repository(Folder repository, Folder store, @Nullable KeyProvider keys);
