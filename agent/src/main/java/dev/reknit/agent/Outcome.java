@@ -109,7 +109,6 @@ final class Outcome {
                 || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_MAY_BE_SERVICE
-                || code == WeaveCode.RETRY_CHANGES_LOADED_OBJECT
                 || code == WeaveCode.STATE_HAS_POOL_INSTANCES
                 || code == WeaveCode.EPHEMERAL_UNMATCHED
                 || code == WeaveCode.CONSTANT_UNMATCHED

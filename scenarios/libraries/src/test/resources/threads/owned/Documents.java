@@ -11,20 +11,17 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.stream.Stream;
 
-/** A facade of Jimfs without the declaration, and its subclasses with it. */
+/** A facade of Jimfs. */
 public class Documents {
+    @OwnsState
     private final FileSystem files = newFileSystem();
 
     public static FileSystem newFileSystem() {
         return Jimfs.newFileSystem(Configuration.unix().toBuilder().setBlockSize(16).build());
     }
 
-    /** Inherits all its methods. */
-    @OwnsState
-    public static class Owned extends Documents {}
-
     /** Inherits the declaration. */
-    public static class Derived extends Owned {
+    public static class Derived extends Documents {
         @Checkpointed
         public void saveTwo(Runnable then) {
             write(root().resolve("one"), "1");

@@ -1,5 +1,6 @@
 package com.acme;
 
+import dev.reknit.StateCaptureException;
 import dev.reknit.StateRestoreException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.internal.UndoPoint;
@@ -29,10 +30,7 @@ public class Owners {
                 aroundService();
                 savepoints();
             }
-            case "twin" -> {
-                System.out.println("declared: " + twin(new Documents.Owned()));
-                System.out.println("undeclared: " + twin(new Documents()).replaceAll("\\d+", "N"));
-            }
+            case "twin" -> System.out.println(twin(new Documents()));
             default -> durable();
         }
         Runtime.getRuntime().halt(0);
@@ -63,19 +61,13 @@ public class Owners {
     }
 
     private static void alone() {
-        for (Documents each : List.of(new Documents(), new Documents.Owned())) {
-            each.save("/a", "old", DONE);
-            try {
-                Rollbacks.assertRollsBack(() -> each.save("/a", "new", DONE));
-                System.out.println("assertion: passes");
-            } catch (AssertionError found) {
-                System.out.println("assertion: " + found.getMessage().contains("rolled back: Documents.files."));
-            }
-        }
+        Documents asserted = new Documents();
+        asserted.save("/a", "old", DONE);
+        Rollbacks.assertRollsBack(() -> asserted.save("/a", "new", DONE));
         Documents.Derived derived = new Documents.Derived();
         print("subclass", () -> derived.saveTwo(FAIL), derived);
 
-        Documents documents = new Documents.Owned();
+        Documents documents = new Documents();
         Path handle = documents.path("/a");
         print("handle passed back", () -> documents.saveTo(handle, "new", FAIL), documents);
 
@@ -89,15 +81,18 @@ public class Owners {
         List<BiConsumer<Books, Runnable>> routes = List.of(
                 Books::byThreadLocal, Books::byStaticField, Books::byCallback, Books::byAwaitedTask,
                 Books::inCopiedArray);
-        for (Supplier<Books> type : List.<Supplier<Books>>of(Books::new, OwnedBooks::new)) {
-            List<Integer> totals = new ArrayList<>();
-            for (BiConsumer<Books, Runnable> each : routes) {
-                Books books = type.get();
-                books.register();
-                outcome(() -> each.accept(books, FAIL));
-                totals.add(books.total());
-            }
-            System.out.println("hidden writes: " + totals);
+        List<Integer> totals = new ArrayList<>();
+        for (BiConsumer<Books, Runnable> each : routes) {
+            Books books = new OwnedBooks();
+            books.register();
+            outcome(() -> each.accept(books, FAIL));
+            totals.add(books.total());
+        }
+        System.out.println("hidden writes: " + totals);
+        try {
+            new Books().byStaticField(DONE);
+        } catch (StateCaptureException question) {
+            System.out.println("undeclared: " + question.getMessage().contains("Books.ledger"));
         }
     }
 
@@ -143,7 +138,7 @@ public class Owners {
 
         for (Runnable then : List.of(DONE, FAIL)) {
             Caller caller = new Caller();
-            Documents documents = new Documents.Owned();
+            Documents documents = new Documents();
             Runnable counting = () -> elsewhere(caller::count);
             String outcome = outcome(() -> caller.run(() -> {
                 outcome(() -> documents.save("/a", "1", () -> {
@@ -156,7 +151,7 @@ public class Owners {
             System.out.println("atomic of the caller: " + outcome + " " + caller.requests() + " " + list(documents));
         }
 
-        Documents inner = new Documents.Owned();
+        Documents inner = new Documents();
         print("declared caller", () -> new OwningCaller().run(() -> inner.save("/a", "1", () -> {})), inner);
         print("declared caller fails", () -> new OwningCaller().run(() -> {
             inner.save("/b", "2", DONE);
@@ -165,7 +160,7 @@ public class Owners {
     }
 
     private static void inCaller(String name, Consumer<Documents> body) {
-        Documents documents = new Documents.Owned();
+        Documents documents = new Documents();
         print(name, () -> new Caller().run(() -> {
             body.accept(documents);
             FAIL.run();
@@ -198,13 +193,13 @@ public class Owners {
     }
 
     private static void savepoints() {
-        Documents own = new Documents.Owned();
+        Documents own = new Documents();
         print("own savepoint", () -> own.atomically(() -> {
             Documents.write(own.root().resolve("a"), "1");
             undone(() -> Documents.write(own.root().resolve("b"), "2"));
         }), own);
 
-        Documents called = new Documents.Owned();
+        Documents called = new Documents();
         Caller caller = new Caller();
         print("savepoint of the caller", () -> caller.atomically(() -> {
             called.save("/a", "1", DONE);
@@ -215,14 +210,14 @@ public class Owners {
             });
         }), called);
 
-        Documents outer = new Documents.Owned();
+        Documents outer = new Documents();
         Path file = outer.path("/b");
         print("savepoint of a callee", () -> outer.atomically(() -> caller.atomically(() -> undone(() -> {
             Documents.write(file, "2");
             elsewhere(caller::count);
         }))), outer);
 
-        Documents inner = new Documents.Owned();
+        Documents inner = new Documents();
         print("savepoint within a caller", () -> caller.atomically(() -> inner.atomically(() -> undone(() -> {
             Documents.write(inner.root().resolve("b"), "2");
             elsewhere(caller::count);

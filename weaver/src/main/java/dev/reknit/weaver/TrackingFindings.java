@@ -72,7 +72,7 @@ record TrackingFindings(
         if (nest == null) {
             return found;
         }
-        found.addAll(StateAdvisories.of(plan, index, tracking::subtypes));
+        found.addAll(StateAdvisories.of(plan, index, tracking::subtypes, tracking::isCopiedLibrary));
         found.addAll(Configured.unmatchedEphemerals(index));
         for (MethodModel each : hints
                 ? TrackingRewriter.withoutUseBarriers(classFile, plan.type(), nest, index)

@@ -17,6 +17,7 @@ import dev.reknit.weaver.select.Durability;
 import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.select.Selection;
+import dev.reknit.weaver.select.StateRefusals;
 import dev.reknit.weaver.track.FrontFields;
 import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.Survey;
@@ -199,7 +200,7 @@ public final class Weaver {
             return acceptWoven(type, requested, classFile, index);
         }
         TrackedNest nest = decideTracking(type, classFile, index);
-        ClassPlan feasible = refuseIfUnsaveable(requested, nest, index);
+        ClassPlan feasible = refuseIfUnsaveable(refuseIfInexact(requested, index), nest, index);
         ClassPlan plan = scheduleHelpers(feasible, classFile, index);
 
         // Null as long as no pass has changed the class.
@@ -263,6 +264,14 @@ public final class Weaver {
         // This fails if a decision on another class has meanwhile required barriers in this one; then ask again.
         boolean staysUntracked = tracking.letPass(type.name());
         return staysUntracked ? null : tracking.nest(type, classFile, plans);
+    }
+
+    private ClassPlan refuseIfInexact(ClassPlan plan, ClassIndex index) {
+        if (plan.firstStatePolicy() == null) {
+            return plan;
+        }
+        ClassPlan checked = StateRefusals.checked(plan, index, tracking == null ? null : tracking::subtypes);
+        return running ? checked.refusingOnlyForData() : checked;
     }
 
     /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The build asks for declarations, and none of these warnings fails it under {@code failOnWarning}. */
+/** The build asks for declarations. None of the warnings fails it under {@code failOnWarning}. */
 @Tag("integration")
 class DeclarationWarningsTest {
     @TempDir
@@ -22,6 +22,8 @@ class DeclarationWarningsTest {
         assertThat(problems("""
                 class Stock { volatile int n; @Atomic void take() { n--; } }
                 class Quiet { @Ephemeral final AtomicLong calls = new AtomicLong(); }
+                class Busy { volatile int calls; }
+                class Caller { final Busy busy; Caller(Busy b) { busy = b; } @Checkpointed void run() {} }
                 class Board {
                     final List<Runnable> listeners = new CopyOnWriteArrayList<>();
                     int moves;
@@ -40,13 +42,39 @@ class DeclarationWarningsTest {
                             BlockingQueue<String> j, Stock s, Quiet q) { caches = c; meters = m; jobs = j; stock = s; quiet = q; }
                     @Checkpointed void reload() { version++; }
                 }"""))
-                .allMatch(each -> each.code() == WeaveCode.STATE_MAY_BE_SERVICE)
-                .map(each -> each.message().replaceFirst(".*? in (\\w+),.*", "$1"))
-                .containsExactly("caches", "meters", "jobs");
+                .map(each -> each.severity() + " " + each.message().replaceFirst(".*? in (\\w+).*", "$1"))
+                .containsExactly("WARNING busy", "ERROR jobs");
     }
 
     @Test
-    void changeOfALoadedEntity_isReported_butNoReadOrNewObject() throws Exception {
+    void threadSafeTypeOfALibrary_isAnError_untilItsFieldIsDeclared() throws Exception {
+        assertThat(problems("""
+                public class Login {
+                    final RateLimiter limiter = RateLimiter.create(1);
+                    final org.quartz.simpl.RAMJobStore jobs = new org.quartz.simpl.RAMJobStore();
+                    @Ephemeral final RateLimiter service = RateLimiter.create(1);
+                    @OwnsState final RateLimiter data = RateLimiter.create(1);
+                    @OwnsState static RateLimiter shared;
+                    @OwnsState final BlockingQueue<String> queue;
+                    final RateLimiter bean;
+                    final io.micrometer.core.instrument.MeterRegistry meters =
+                            new io.micrometer.core.instrument.simple.SimpleMeterRegistry();
+                    final com.google.common.collect.HashBasedTable<String, String, String> table = null;
+                    Login(BlockingQueue<String> q, RateLimiter b) { queue = q; bean = b; }
+                    @Checkpointed void login() {}
+                }
+                @OwnsState class Owner { final RateLimiter limiter = null; @Checkpointed void run() {} }
+                """.replace("RateLimiter", "com.google.common.util.concurrent.RateLimiter")))
+                .allMatch(each -> each.severity() == Problem.Severity.ERROR)
+                .map(Problem::line)
+                .satisfiesExactly(
+                        each -> assertThat(each).contains("Login.shared", "is not state"),
+                        each -> assertThat(each).contains("RateLimiter in limiter", "@Ephemeral", "@OwnsState"),
+                        each -> assertThat(each).contains("RAMJobStore in jobs"));
+    }
+
+    @Test
+    void changeOfALoadedEntity_isAnError_butNoReadOrNewObject() throws Exception {
         assertThat(problems("""
                 class Account {
                     private int balance;
@@ -64,9 +92,10 @@ class DeclarationWarningsTest {
                     @Retry @Checkpointed int read() { return load().balance(); }
                     @Retry @Checkpointed void create() { Account a = new Account(); a.debit(); charged.add(a); }
                     @Retry @Checkpointed void advised(Account a) { a.debit(); load().covered(); charged.get(0).debit(); }
+                    @Idempotent @Retry @Checkpointed void declared() { load().debit(); }
                     @Checkpointed void once() { load().debit(); }
                 }"""))
-                .allMatch(each -> each.code() == WeaveCode.RETRY_CHANGES_LOADED_OBJECT)
+                .allMatch(each -> each.severity() == Problem.Severity.ERROR)
                 .map(Problem::member)
                 .containsExactly("charge()", "indirect()");
     }

@@ -70,6 +70,8 @@ class NamedLibrariesTest {
                 public boolean isConsistent() { return children.stream().allMatch(each -> each.parent == this); }
             }""";
 
+    private static final String SEALED = "Manifest-Version: 1.0\nSealed: true\n";
+
     private static final String LINKS = """
             public class Main {
                 private final Linked root = new Linked();
@@ -417,18 +419,15 @@ class NamedLibrariesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            META-INF/MANIFEST.MF                      |               | its packages are sealed
-            META-INF/versions/21/org/parts/Bag.class  |               | has several versions of org.parts.Bag
+            META-INF/versions/21/org/parts/More.class | META-INF/MANIFEST.MF | its packages are sealed
             META-INF/services/java.security.Provider  | META-INF/A.SF | its jar is signed
             META-INF/versions/21/org/parts/More.class | META-INF/A.SF | its jar is signed
             """)
-    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String signature, String reason)
+    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String second, String reason)
             throws Exception {
-        LibraryProject project =
-                project(LARGE.replace("TYPE", "Bag")).addToJar(entry, "Manifest-Version: 1.0\nSealed: true\n");
-        if (signature != null) {
-            project.addToJar(signature, "");
-        }
+        LibraryProject project = project(LARGE.replace("TYPE", "Bag"))
+                .addToJar(entry, "")
+                .addToJar(second, second.endsWith(".MF") ? SEALED : "");
 
         Path output = project.build(project.library());
 
@@ -437,6 +436,34 @@ class NamedLibrariesTest {
                 .asString()
                 .contains("ERROR org.parts:parts: cannot be woven", reason, "agent's option library");
         assertThat(output.resolve("org")).doesNotExist();
+    }
+
+    @Test
+    void sealedJar_isWoven() throws Exception {
+        LibraryProject project = project(LINKS).addToJar("META-INF/MANIFEST.MF", SEALED);
+
+        Path output = project.build(project.library());
+
+        assertThat(output.resolve("org/parts/Linked.class")).exists();
+        assertThat(project.run(List.of(output))).containsExactly("true");
+    }
+
+    @Test
+    void multiReleaseJar_isWoven_andTheJvmStillChoosesTheVersion() throws Exception {
+        String version = "public class Version { public static class Of { public int get() { return NUMBER; } } }";
+        LibraryProject project = new LibraryProject(folder, LINKED, version.replace("NUMBER", "8"))
+                .addToJar("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\nMulti-Release: true\n");
+        String path = "org/parts/Version$Of.class";
+        Path newer = project.compile("package org.parts; ", version.replace("NUMBER", "11"));
+        LibraryProject.pack(
+                project.jar, Map.of("META-INF/versions/11/" + path, Files.readAllBytes(newer.resolve(path))));
+        project.application(LINKS.replace("isConsistent()", "isConsistent() + \" \" + new Version.Of().get()"));
+
+        Path output = project.build(project.library());
+
+        assertThat(output.resolve("org/parts/Linked.class")).exists();
+        assertThat(output.resolve("org/parts/Version.class")).doesNotExist();
+        assertThat(project.run(List.of(output))).containsExactly("true 11");
     }
 
     @Test

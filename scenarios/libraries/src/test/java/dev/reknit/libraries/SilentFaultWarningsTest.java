@@ -260,7 +260,7 @@ class SilentFaultWarningsTest {
                     @Retry @Checkpointed void mapped() { accounts.byId().map(this::copy).ifPresent(this::charge); }
                     @Checkpointed void once() { charge(load()); }
                 }""").problems())
-                .allMatch(each -> each.code() == WeaveCode.RETRY_CHANGES_LOADED_OBJECT)
+                .allMatch(each -> each.severity() == Problem.Severity.ERROR)
                 .map(each -> each.member().replace("()", ""))
                 .containsExactly(
                         "direct",
@@ -276,7 +276,7 @@ class SilentFaultWarningsTest {
     }
 
     @Test
-    void loadedEntity_isDebitedTwiceOnlyWhereTheBuildWarns() throws Exception {
+    void loadedEntity_isDebitedOnce_orTheMethodIsRefused() throws Exception {
         DeclaringProgram program = build("""
                 class Account { int balance; void debit() { balance--; } }
                 class Wallet extends Account { int coins; @Checkpointed void pay() { coins--; } }
@@ -298,14 +298,19 @@ class SilentFaultWarningsTest {
                                 List.of(Billing::plain, Billing::advised, each -> each.given(each.accounts.find()));
                         for (var call : calls) {
                             Billing billing = new Billing();
-                            call.accept(billing);
+                            try {
+                                call.accept(billing);
+                            } catch (IllegalStateException refused) {
+                                System.out.print(refused.getMessage().contains("change it twice") + " ");
+                                continue;
+                            }
                             System.out.print(billing.accounts.cached.balance + billing.accounts.cached.coins + " ");
                         }
                     }
                 }""");
 
         assertThat(program.problems()).map(Problem::member).containsExactly("plain()");
-        assertThat(program.run(false)).isEqualTo("-2 -1 -1");
+        assertThat(program.run(false)).isEqualTo("true -1 -1");
     }
 
     /** Returns the two groups of a pattern in each warning with a code. */

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Weaves the named libraries of a module into its output, where they precede the original jars on the class path.
  *
- * <p>Only the classes that the module's state leads to get barriers. Yet all classes of a library are copied. If
- * several modules weave one library, the first copy on the class path thus wins as a whole. No library links to the
+ * <p>Only the classes that the module's state leads to get barriers. Yet all classes of a library are copied, except
+ * those with several versions. If several modules weave one library, the first copy on the class path thus wins as a whole. No library links to the
  * generated members of another.
  */
 final class ProjectLibraries {
@@ -169,10 +169,9 @@ final class ProjectLibraries {
         Set<String> versioned = new HashSet<>();
         boolean isSigned = false;
         boolean isProvider;
+        boolean isSealed;
         try (JarFile jar = new JarFile(file.toFile(), /* verify= */ false)) {
-            if (isSealed(jar.getManifest())) {
-                return "its packages are sealed" + useAgent;
-            }
+            isSealed = isSealed(jar.getManifest());
             isProvider = jar.getEntry("META-INF/services/java.security.Provider") != null;
             for (JarEntry entry : Collections.list(jar.entries())) {
                 String path = entry.getName();
@@ -181,13 +180,24 @@ final class ProjectLibraries {
                 } else if (path.endsWith(".class") && !path.endsWith(ModuleDeclaration.FILE)) {
                     try (InputStream in = jar.getInputStream(entry)) {
                         if (path.startsWith(VERSIONS)) {
-                            versioned.add(path.substring(path.indexOf('/', VERSIONS.length()) + 1));
+                            versioned.add(topLevelOf(
+                                    FileTrees.internalName(path.substring(path.indexOf('/', VERSIONS.length()) + 1))));
                             others.add(in.readAllBytes());
                         } else {
                             into.put(FileTrees.internalName(path), in.readAllBytes());
                         }
                     }
                 }
+            }
+        }
+        // All classes of a sealed package must come from one place.
+        if (isSealed && !versioned.isEmpty()) {
+            return "its packages are sealed, and some of its classes depend on the Java version" + useAgent;
+        }
+        // A class with several versions stays in the jar, with its nest, so that the JVM still chooses the version.
+        for (String each : List.copyOf(into.keySet())) {
+            if (versioned.contains(topLevelOf(each))) {
+                others.add(into.remove(each));
             }
         }
         // The copies are unsigned. The JVM rejects a package that has both signed and unsigned classes.
@@ -200,9 +210,7 @@ final class ProjectLibraries {
         }
         for (Map.Entry<String, byte[]> each : into.entrySet()) {
             String path = each.getKey() + ".class";
-            if (versioned.contains(path)) {
-                return "its multi-release jar has several versions of " + FileTrees.className(path) + useAgent;
-            } else if (own.containsKey(path)) {
+            if (own.containsKey(path)) {
                 return "this module replaces its class " + FileTrees.className(path) + "; remove one of the two";
             } else if (isWoven(each.getValue()) || Marks.isOurs(each.getKey())) {
                 return "its own build weaves it; set state = true for the plugin there";
@@ -222,6 +230,11 @@ final class ProjectLibraries {
                 .map(FileTrees::internalName)
                 .filter(each -> !names.contains(each))
                 .toList();
+    }
+
+    private static String topLevelOf(String name) {
+        int nested = name.indexOf('$', name.lastIndexOf('/') + 1);
+        return nested < 0 ? name : name.substring(0, nested);
     }
 
     private static String packageOf(String path) {

@@ -33,7 +33,6 @@ final class Verdict {
             WeaveCode.EPHEMERAL_UNMATCHED,
             WeaveCode.CONSTANT_UNMATCHED,
             WeaveCode.CONSTANT_MAY_CHANGE,
-            WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
             WeaveCode.STATE_HAS_POOL_INSTANCES,
             WeaveCode.STATE_READ_RESOLVE_IGNORED,
             WeaveCode.METHOD_TOO_LONG);

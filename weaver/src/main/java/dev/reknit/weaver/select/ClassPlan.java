@@ -72,6 +72,15 @@ public record ClassPlan(
     /** A field with {@link dev.reknit.Redundant}. */
     public record FieldPlan(FieldModel field, Applied applied) {}
 
+    /** Returns the annotation that makes the class durable, or else its first state policy; null if it has neither. */
+    public @Nullable Applied firstStatePolicy() {
+        Applied first = durable;
+        for (int i = 0; first == null && i < methods.size(); i++) {
+            first = methods.get(i).statePolicy();
+        }
+        return first;
+    }
+
     /** Whether there is nothing to weave. */
     public boolean isEmpty() {
         return methods.isEmpty() && fields.isEmpty() && durable == null && refused.isEmpty();

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Warns of the state methods of one class whose rollback can meet the writes of another thread. A <i>plain</i> method
+ * Reports the state methods of one class whose rollback can meet the writes of another thread. A <i>plain</i> method
  * has no state annotation, and so does not take the object's lock. Has the limits of {@link StateWrites}.
  */
 final class ConcurrentWrites {
@@ -93,19 +93,25 @@ final class ConcurrentWrites {
                     "changes a thread-safe object that it was given, by " + String.join(", ", given)
                             + ", and a rollback does not exclude the other threads that use it; if it is a service, mark its class or the field @Ephemeral; if it is data, use @Atomic here and on that object's writing methods");
         }
-        if (plan.durable() == null && isForThreads(type)) {
-            checkPlainMethods(method.method(), subject, problems);
-        }
+        checkPlainMethods(method.method(), subject, /* withLock= */ false, problems);
     }
 
-    private void checkPlainMethods(MethodModel method, Subject subject, Problems problems) {
+    /** Rejects a method whose state a plain method writes under a lock: that lock does not cover the rollback. */
+    void checkLockingWriters(MethodModel method, Subject subject, Problems problems) {
+        checkPlainMethods(method, subject, /* withLock= */ true, problems);
+    }
+
+    private void checkPlainMethods(MethodModel method, Subject subject, boolean withLock, Problems problems) {
+        if (method.isStatic() || plan.durable() != null || !isForThreads(type)) {
+            return;
+        }
         Map<String, Boolean> own = written(use(method));
         Set<String> fields = new TreeSet<>();
         Set<String> writers = new TreeSet<>();
         for (MethodModel other : type.methods()) {
             boolean isEntry =
                     PolicyLookup.isCoveredByClass(other) && !other.isInitializer() && !other.has(Opcodes.ACC_SYNTHETIC);
-            if (isEntry && isPlain(use(other)) && !isAlternate(other)) {
+            if (isEntry && isPlain(use(other)) && !isAlternate(other) && takesLock(use(other), new HashSet<>()) == withLock) {
                 written(use(other)).forEach((path, underMonitor) -> {
                     if (own.containsKey(path) && !(underMonitor && own.get(path) && keepsMonitor(method))) {
                         fields.add(path.substring(1));
@@ -114,7 +120,13 @@ final class ConcurrentWrites {
                 });
             }
         }
-        if (!fields.isEmpty()) {
+        if (!fields.isEmpty() && withLock) {
+            problems.error(
+                    subject,
+                    "writes " + String.join(", ", fields) + ", and the lock of " + String.join(", ", writers)
+                            + " does not last until a rollback has ended, which would lose their changes; annotate"
+                            + " those methods with @Checkpointed too");
+        } else if (!fields.isEmpty()) {
             problems.warning(
                     WeaveCode.STATE_WRITTEN_CONCURRENTLY,
                     subject,
@@ -123,6 +135,21 @@ final class ConcurrentWrites {
                             + " before a rollback has ended; give all these methods a state annotation, or declare"
                             + " them all synchronized, or mark what is not state @Ephemeral");
         }
+    }
+
+    /** Returns whether a method, or a plain method of its object that it calls, takes a monitor or a lock. */
+    private boolean takesLock(Use method, Set<Use> searched) {
+        return searched.add(method)
+                && (writes.declarationOf(method)
+                                .filter(each -> each.has(Opcodes.ACC_SYNCHRONIZED))
+                                .isPresent()
+                        || writes.bodyOf(method).stream()
+                                .anyMatch(each -> each.monitor != null
+                                        || each.use.owner().startsWith("java/util/concurrent/locks/")
+                                        || (!each.use.isField()
+                                                && each.isOnThis()
+                                                && isPlain(each.use)
+                                                && takesLock(each.use, searched))));
     }
 
     /** Returns whether a method is synchronized, or makes only harmless calls once it has released its monitor. */

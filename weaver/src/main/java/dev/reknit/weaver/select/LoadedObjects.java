@@ -1,6 +1,5 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
@@ -18,18 +17,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of a retried method that changes an object which a repository outside the state has returned. If the repository
+ * Rejects a retried method that changes an object which a repository outside the state has returned. If the repository
  * creates that object during the call, a rollback leaves it as it is, and the next attempt may get it again. Has the
  * limits of {@link StateWrites}.
  *
- * @param subtypes returns the known direct subtypes of a type
+ * @param subtypes returns the known direct subtypes of a type; null if they are unknown
  */
-record LoadedObjects(Subject at, StateWrites writes, Function<String, Set<String>> subtypes) {
+record LoadedObjects(Subject at, StateWrites writes, @Nullable Function<String, Set<String>> subtypes) {
+
+    private static final String IDEMPOTENT = "Ldev/reknit/Idempotent;";
 
     /** A method of the class, and the slots of those parameters that hold loaded objects. */
     private record Call(Use method, Set<Integer> loaded) {}
 
-    void check(Problems problems) {
+    void check(MethodPlan plan, Problems problems) {
+        Applied retry = plan.applied(PolicyAnnotation.RETRY);
+        if (retry == null
+                || (retry.values().number("maxRetries") == 0 && !retry.values().flag("awaitRecovery"))
+                || (at.hasPolicy(IDEMPOTENT) && !at.declares(IDEMPOTENT, "value", false))) {
+            return;
+        }
         Set<String> changes = new TreeSet<>();
         Use method = new Use(
                 /* isField= */ false,
@@ -38,14 +45,13 @@ record LoadedObjects(Subject at, StateWrites writes, Function<String, Set<String
                 at.guarded().descriptor());
         search(new Call(method, Set.of()), new HashSet<>(), changes);
         if (!changes.isEmpty()) {
-            problems.warning(
-                    WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
+            problems.error(
                     at,
                     "changes an object that it has loaded, by " + String.join(", ", changes)
                             + ", and an object that is created during the call is not rolled back, so a retry"
-                            + " may change it twice; load it before the call and pass it with arguments = true, or"
-                            + " use one transaction for each attempt, or make the change in a @Checkpointed method of"
-                            + " that object");
+                            + " may change it twice; make the change in a @Checkpointed method of that object, or load it"
+                            + " before the call and pass it with arguments = true, or annotate this method with"
+                            + " @Idempotent if each attempt loads a new object");
         }
     }
 
@@ -145,7 +151,8 @@ record LoadedObjects(Subject at, StateWrites writes, Function<String, Set<String
             return false;
         }
         return writes.pathOf(call.source) == null
-                || (subtypes.apply(owner).isEmpty()
+                || (subtypes != null
+                        && subtypes.apply(owner).isEmpty()
                         && at.index()
                                 .find(owner)
                                 .filter(ClassModel::isInterface)

@@ -55,6 +55,17 @@ public record MethodPlan(
         return has(PolicyAnnotation.Tier.STATE);
     }
 
+    /** Returns the first policy in the state tier; null if there is none. */
+    @Nullable
+    Applied statePolicy() {
+        for (Applied each : applied) {
+            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
+                return each;
+            }
+        }
+        return null;
+    }
+
     /** Whether its calls are written to a journal. */
     public boolean isJournaled() {
         return values(PolicyAnnotation.JOURNALED) != null;

@@ -253,6 +253,16 @@ public final class Selection {
             }
             problems.addAll(found.all());
         }
+        for (FieldModel each : type.fields()) {
+            declared = each.annotation(OwnsStateCheck.ANNOTATION).orElse(null);
+            if (declared != null && (each.isStatic() || each.hasEphemeralAnnotation())) {
+                Problems found = new Problems();
+                found.error(
+                        new Subject(type, null, each, new AnnotationValues(OwnsState.class, declared), index),
+                        "declares data, but a static or @Ephemeral field is not state; remove one of the two");
+                problems.addAll(found.all());
+            }
+        }
     }
 
     /**

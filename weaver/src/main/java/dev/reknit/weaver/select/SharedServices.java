@@ -4,6 +4,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.state.OwnsStateCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.Application;
@@ -15,35 +16,116 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of the thread-safe objects that a class with state is given. Only the user knows whether such an object is a
- * service, whose changes must stay, or data.
+ * Asks whether the thread-safe objects in the fields of a class with state are services, whose changes must stay, or
+ * data. The runtime asks about those objects of libraries that the declared types do not show.
  *
  * @param subtypes returns the known direct subtypes of a type
  */
-record SharedServices(ClassPlan plan, Subject at, ConcurrentWrites threads, Function<String, Set<String>> subtypes) {
+record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<String, Set<String>> subtypes) {
+    /** Rejects the thread-safe objects of the JDK that a class is given. Those that it creates are its data. */
+    static void checkGiven(Subject at, Problems problems) {
+        for (FieldModel field : at.type().fields()) {
+            String held = undeclaredType(field, at);
+            if (held != null
+                    && ConcurrentWrites.isConcurrent(held)
+                    && !isShared(held.replace('/', '.'))
+                    && isGiven(field, at.type())) {
+                ask("is given a", held, field, at, problems);
+            }
+        }
+    }
 
-    void check(Problems problems) {
+    /** Rejects the thread-safe objects of libraries, and warns of the application's own that the class is given. */
+    void check(Predicate<String> isCopiedLibrary, Problems problems) {
+        // A durable object owns all that it saves, and a subclass may declare that it owns its state.
+        boolean needsDeclarations = plan.durable() == null
+                && (plan.type().access() & Opcodes.ACC_ABSTRACT) == 0
+                && subtypes.apply(plan.type().name()).isEmpty();
         for (FieldModel field : plan.type().fields()) {
-            Type type = Type.getType(field.descriptor());
-            ClassModel held = type.getSort() == Type.OBJECT && mayChange(field) && isGiven(field)
-                    ? at.index().find(type.getInternalName()).orElse(null)
-                    : null;
-            if (held != null && !isReported(held) && mayBeService(field, held)) {
-                boolean isEditable =
-                        Application.of(at.index(), plan.type().name()).has(held.name());
+            String name = undeclaredType(field, at);
+            ClassModel held = name == null ? null : at.index().find(name).orElse(null);
+            if (held == null || isNoData(held)) {
+                continue;
+            }
+            if (!isGiven(field, plan.type())) { // A library's object that is given may be a container's bean.
+                if (needsDeclarations && isCopiedLibrary.test(held.name()) && isThreadSafe(held)) {
+                    ask("has a", held.name(), field, at, problems);
+                }
+            } else if (!isReported(held) && mayBeService(held)) {
                 problems.warning(
                         WeaveCode.STATE_MAY_BE_SERVICE,
                         at,
                         "is given a " + held.binaryName() + " in " + field.name()
-                                + ", which other threads may use, so a rollback can undo their changes or end the retries; if it is a service, mark "
-                                + (isEditable ? "its class" : "the field")
-                                + " @Ephemeral; if it is data, change it only in @Atomic methods");
+                                + ", which other threads may use, so a rollback can undo their changes or end the"
+                                + " retries; if it is a service, mark its class @Ephemeral; if it is data, change it"
+                                + " only in @Atomic methods");
             }
         }
+    }
+
+    private static void ask(String verb, String held, FieldModel field, Subject at, Problems problems) {
+        problems.error(
+                at,
+                verb + " thread-safe " + held.replace('/', '.') + " in " + field.name() + "; "
+                        + CapturableTypes.SERVICE_OR_DATA);
+    }
+
+    /** Returns the internal name of the type of a state field, or null if the field needs no further declaration. */
+    private static @Nullable String undeclaredType(FieldModel field, Subject at) {
+        Type type = Type.getType(field.descriptor());
+        return type.getSort() == Type.OBJECT
+                        && mayChange(field)
+                        && field.annotation(OwnsStateCheck.ANNOTATION).isEmpty()
+                        && at.index().annotation(at.type(), OwnsStateCheck.ANNOTATION).isEmpty()
+                ? type.getInternalName()
+                : null;
+    }
+
+    /** Returns whether the objects of a type are values, loggers, meters or the like, which no call copies. */
+    private boolean isNoData(ClassModel type) {
+        return isShared(type.binaryName())
+                || CapturableTypes.isMeter(type.binaryName())
+                || type.name().equals("java/lang/Enum")
+                || type.name().equals("java/lang/Throwable")
+                || at.index().ephemerals().includes(type.name())
+                || type.supertypes().stream()
+                        .flatMap(each -> at.index().find(each).stream())
+                        .anyMatch(this::isNoData);
+    }
+
+    /** The part of the runtime's test that needs no object: a library's class that has state, and synchronizes. */
+    private boolean isThreadSafe(ClassModel type) {
+        List<ClassModel> classes = at.index().withSuperclasses(type).stream()
+                .filter(each -> !RawClassFile.isPlatform(each.name()))
+                .toList();
+        return classes.stream().flatMap(each -> each.fields().stream()).anyMatch(SharedServices::mayChange)
+                && classes.stream().anyMatch(this::synchronizes);
+    }
+
+    private boolean synchronizes(ClassModel type) {
+        boolean isSerializable = at.types().is(type.name(), "java/io/Serializable");
+        return type.fields().stream()
+                        .filter(each -> each.role().isSaved())
+                        .anyMatch(each -> each.descriptor().startsWith("Ljava/util/concurrent/locks/")
+                                || (each.isFinal()
+                                        && ConcurrentWrites.isConcurrent(
+                                                each.descriptor().substring(1)))
+                                || ((each.access() & Opcodes.ACC_VOLATILE) != 0 && !isSerializable))
+                || type.methods().stream()
+                        .filter(each -> !each.isStatic())
+                        .anyMatch(each -> each.has(Opcodes.ACC_SYNCHRONIZED)
+                                || writes
+                                        .accessesIn(type)
+                                        .getOrDefault(each.name() + each.descriptor(), List.of())
+                                        .stream()
+                                        .anyMatch(access -> access.monitor != null));
     }
 
     /** Returns false for a field that is not state, or always holds the same value, lock or logger. */
@@ -57,8 +139,8 @@ record SharedServices(ClassPlan plan, Subject at, ConcurrentWrites threads, Func
         return CapturableTypes.verdict(className).kind() == CapturableTypes.Kind.SHARED;
     }
 
-    private boolean isGiven(FieldModel field) {
-        List<MethodModel.FieldWrite> writes = plan.type().methods().stream()
+    private static boolean isGiven(FieldModel field, ClassModel type) {
+        List<MethodModel.FieldWrite> writes = type.methods().stream()
                 .flatMap(each -> each.writes().stream())
                 .filter(each -> each.field().equals(field.name()))
                 .toList();
@@ -68,23 +150,15 @@ record SharedServices(ClassPlan plan, Subject at, ConcurrentWrites threads, Func
 
     /** Returns whether the warning about a durable object's argument, or about a call of the object, covers it. */
     private boolean isReported(ClassModel held) {
-        return (plan.durable() != null && !RawClassFile.isPlatform(held.name()))
+        return plan.durable() != null
                 || plan.problems().stream()
                         .anyMatch(each -> each.code() == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                                 && each.message().contains(' ' + held.simpleName() + '.'));
     }
 
-    private boolean mayBeService(FieldModel field, ClassModel held) {
-        if (isShared(held.binaryName()) || at.index().ephemerals().includes(held.name())) {
+    private boolean mayBeService(ClassModel held) {
+        if (!Application.of(at.index(), plan.type().name()).has(held.name())) {
             return false;
-        }
-        if (RawClassFile.isPlatform(held.name())) {
-            return ConcurrentWrites.isConcurrent(held.name());
-        }
-        if (held.isInterface()
-                && !Application.of(at.index(), plan.type().name()).has(held.name())) {
-            // The implementation is unknown, but a container shares its beans.
-            return InjectedFields.isComponent(plan.type()) || InjectedFields.hasInjectionAnnotation(field);
         }
         return Stream.concat(
                         Stream.of(held),
@@ -99,6 +173,6 @@ record SharedServices(ClassPlan plan, Subject at, ConcurrentWrites threads, Func
                         .isEmpty()
                 && classes.stream().flatMap(each -> each.methods().stream()).noneMatch(StateWrites::isAnnotated)
                 && classes.stream().flatMap(each -> each.fields().stream()).anyMatch(SharedServices::mayChange)
-                && classes.stream().anyMatch(threads::isForThreads);
+                && classes.stream().anyMatch(new ConcurrentWrites(plan, at.index(), writes)::isForThreads);
     }
 }

@@ -16,6 +16,7 @@ import dev.reknit.weaver.model.Marks;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /** The findings about a class with state annotations that need the subtypes of its fields' types. */
@@ -26,28 +27,19 @@ public final class StateAdvisories {
      * Returns the findings for a class.
      *
      * @param subtypes returns the known direct subtypes of a type
+     * @param isCopiedLibrary tests whether a class belongs to a library that is known to stay unwoven
      */
-    public static List<Problem> of(ClassPlan plan, ClassIndex index, Function<String, Set<String>> subtypes) {
+    public static List<Problem> of(
+            ClassPlan plan,
+            ClassIndex index,
+            Function<String, Set<String>> subtypes,
+            Predicate<String> isCopiedLibrary) {
         Problems problems = new Problems();
         StateWrites writes = new StateWrites(index);
-        Applied first = plan.durable();
-        for (MethodPlan method : plan.methods()) {
-            Applied state = method.applied().stream()
-                    .filter(each -> each.guard().tier() == PolicyAnnotation.Tier.STATE)
-                    .findFirst()
-                    .orElse(null);
-            first = first == null ? state : first;
-            if (state != null && method.applied(PolicyAnnotation.RETRY) != null) {
-                new LoadedObjects(
-                                new Subject(plan.type(), method.method(), null, state.values(), index),
-                                writes,
-                                subtypes)
-                        .check(problems);
-            }
-        }
+        Applied first = plan.firstStatePolicy();
         if (first != null) {
             Subject type = new Subject(plan.type(), null, null, first.values(), index);
-            new SharedServices(plan, type, new ConcurrentWrites(plan, index, writes), subtypes).check(problems);
+            new SharedServices(plan, type, writes, subtypes).check(isCopiedLibrary, problems);
             MisusedMembers members = new MisusedMembers(type, writes, problems);
             members.checkPools(plan.type());
             if (plan.durable() != null) {

@@ -10,6 +10,7 @@ import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,19 @@ final class LibraryClasses {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns whether a class of another jar needs weaving only for durable state. Elsewhere it must remain a library's,
+     * or a rate limiter that reads the time would be rolled back without a declaration.
+     */
+    boolean isWovenOnlyToBeSaved(ClassModel type) {
+        return index.origin(type.name()).isJar()
+                && isOutsideApplication(type)
+                && !type.isWoven()
+                && !type.name().startsWith("dev/reknit/")
+                && applications.stream().noneMatch(each -> each.weavesByPackage(type))
+                && !UnwovenClasses.mentionsReknit(Objects.requireNonNull(index.read(type.name())));
     }
 
     private boolean isToBeWoven(ClassModel type) {

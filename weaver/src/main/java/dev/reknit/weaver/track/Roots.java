@@ -45,7 +45,10 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
             if (isDurableClass || !methods.isEmpty()) {
                 checkpointedTypes.libraries().addApplication(each.type().name());
             }
-            if (isDurableClass || !methods.isEmpty() || checkpointedTypes.isOwned(each.type())) {
+            boolean isInState = checkpointedTypes.isOwned(each.type())
+                    && (!checkpointedTypes.libraries().isWovenOnlyToBeSaved(each.type())
+                            || durableTypes.isOwned(each.type()));
+            if (isDurableClass || !methods.isEmpty() || isInState) {
                 owners.add(new Owner(each, methods));
             }
             inherited |= checkpointedTypes.isInherited(each.type().name());

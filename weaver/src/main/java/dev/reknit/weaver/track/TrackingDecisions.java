@@ -8,6 +8,7 @@ import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.StateField;
@@ -228,6 +229,18 @@ public final class TrackingDecisions {
     /** Returns the classes that are known to extend or implement a type directly, sorted by name. */
     public Set<String> subtypes(String name) {
         return new TreeSet<>(saving.subtypes().of(name));
+    }
+
+    /** Returns whether a build knows that a class belongs to a dependency, and is not woven. */
+    public boolean isCopiedLibrary(String name) {
+        return scope.isClosed()
+                && index.origin(name).equals(Origin.DEPENDENCY)
+                && !RawClassFile.isPlatform(name)
+                && !name.startsWith("dev/reknit/")
+                && !scope.isOfNamedLibrary(name)
+                && index.find(name)
+                        .filter(each -> !each.isWoven() && !each.isOfNamedLibrary())
+                        .isPresent();
     }
 
     /** Returns whether a class may need the {@link WorkflowRewriter}. */

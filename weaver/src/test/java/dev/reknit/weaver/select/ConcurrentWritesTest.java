@@ -155,6 +155,39 @@ class ConcurrentWritesTest {
         }
     }
 
+    static class Annotated {
+        final Object mutex = new Object();
+        List<String> messages = new ArrayList<>();
+
+        @Checkpointed
+        void buffer(String message) {
+            synchronized (mutex) {
+                messages.add(message);
+            }
+        }
+
+        @Checkpointed
+        void flush(Runnable send) {
+            synchronized (mutex) {
+                messages = new ArrayList<>();
+            }
+            send.run();
+        }
+    }
+
+    static class Unlocked {
+        final Queue<String> messages = new ConcurrentLinkedQueue<>();
+
+        void buffer(String message) {
+            messages.add(message);
+        }
+
+        @Checkpointed
+        void flush() {
+            messages.clear();
+        }
+    }
+
     static class SingleThreaded {
         int balance;
 
@@ -254,16 +287,16 @@ class ConcurrentWritesTest {
 
     @Test
     void plainWriter_isReportedOnlyForTheSameState() {
-        assertThat(warned(Account.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
-                .containsExactly("field", "element", "key", "atomic");
+        assertThat(refused(Account.class)).containsExactly("field", "element", "key", "atomic");
+        assertThat(refused(Annotated.class)).isEmpty();
+        assertThat(warned(Unlocked.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY)).containsExactly("flush");
         assertThat(warned(SingleThreaded.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
                 .isEmpty();
     }
 
     @Test
     void monitor_isReportedOnlyIfItIsReleasedBeforeTheRollback() {
-        assertThat(warned(Monitored.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
-                .containsExactly("failsAfterBlock", "otherMonitor");
+        assertThat(refused(Monitored.class)).containsExactly("failsAfterBlock", "otherMonitor");
     }
 
     @Test
@@ -301,10 +334,22 @@ class ConcurrentWritesTest {
         }
     }
 
-    private static List<String> warned(Class<?> type, WeaveCode code) {
+    private static List<String> refused(Class<?> type) {
+        return problemsOf(type).stream()
+                .filter(each -> each.severity() == Problem.Severity.ERROR)
+                .filter(each -> each.message().endsWith("annotate those methods with @Checkpointed too"))
+                .map(each -> each.member().replaceAll("\\(.*", ""))
+                .toList();
+    }
+
+    private static List<Problem> problemsOf(Class<?> type) {
         ClassIndex index = ClassIndex.of(type.getClassLoader());
         byte[] bytes = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));
-        List<Problem> problems = Weaver.standard().weave(bytes, index).report().problems();
+        return Weaver.standard().weave(bytes, index).report().problems();
+    }
+
+    private static List<String> warned(Class<?> type, WeaveCode code) {
+        List<Problem> problems = problemsOf(type);
         assertThat(problems)
                 .filteredOn(each -> !each.member().isEmpty())
                 .noneMatch(each -> each.severity() == Problem.Severity.ERROR);

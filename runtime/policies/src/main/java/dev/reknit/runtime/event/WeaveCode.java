@@ -47,7 +47,6 @@ public enum WeaveCode implements Condition {
     EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
     CONSTANT_UNMATCHED("name in reknit/constants matches nothing"),
     CONSTANT_MAY_CHANGE("constant that is saved by name may change"),
-    RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
     STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),

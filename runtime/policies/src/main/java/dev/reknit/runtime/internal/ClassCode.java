@@ -35,6 +35,7 @@ public final class ClassCode {
     private static final int LOOKUPSWITCH = 171;
     private static final int WIDE = 196;
     private static final int IINC = 132;
+    private static final int MONITORENTER = 194;
 
     // Tags of the constant pool (JVMS 4.4).
     private static final int UTF8 = 1;
@@ -104,6 +105,9 @@ public final class ClassCode {
     /** For each method, the offsets of the instructions whose errors a handler or a {@code finally} block sees. */
     private final Map<String, BitSet> handled = new HashMap<>();
 
+    /** The access flags of each member. */
+    private final Map<String, Integer> modifiers = new HashMap<>();
+
     /** See {@link #annotationAttributes}. */
     private final Map<String, Set<String>> annotations = new HashMap<>();
 
@@ -148,6 +152,23 @@ public final class ClassCode {
      */
     public static Map<String, Set<String>> annotationAttributes(Class<?> type) throws IOException {
         return read(type).annotations;
+    }
+
+    /** Returns whether an instance method that a class declares is synchronized, or has a synchronized block. */
+    public static boolean entersMonitor(Class<?> type) throws IOException {
+        ClassCode file = read(type);
+        for (Map.Entry<String, byte[]> each : file.code.entrySet()) {
+            int flags = file.modifiers.getOrDefault(each.getKey(), 0);
+            boolean enters = Modifier.isSynchronized(flags);
+            ByteBuffer instructions = ByteBuffer.wrap(each.getValue());
+            for (int at = 0; at < instructions.limit(); at += length(instructions, at)) {
+                enters |= Byte.toUnsignedInt(instructions.get(at)) == MONITORENTER;
+            }
+            if (enters && !Modifier.isStatic(flags)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     // ---- parsing the file
@@ -201,11 +222,12 @@ public final class ClassCode {
 
     private void readMembers() throws IOException {
         for (int left = readU2(); left > 0; left--) {
-            boolean isSynchronized = Modifier.isSynchronized(readU2());
+            int flags = readU2();
             String member = string(readU2()) + string(readU2());
+            modifiers.put(member, flags);
             readAttributes(member);
             // The monitor of a synchronized method covers all of its code.
-            if (isSynchronized && code.containsKey(member)) {
+            if (Modifier.isSynchronized(flags) && code.containsKey(member)) {
                 Objects.requireNonNull(handled.get(member)).set(0, code.get(member).length);
             }
         }

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class CapturableTypes {
+    /** The remedy for a thread-safe object without a declaration, in the build and at run time. */
+    public static final String SERVICE_OR_DATA = "annotate the field with @Ephemeral if it is a service or other"
+            + " threads use it, or with @OwnsState if it is data of this object alone";
+
     private CapturableTypes() {}
 
     /** How the instances of a type are treated. */
@@ -72,6 +76,16 @@ public final class CapturableTypes {
     public static boolean holdsNothing(String className) {
         TypeRules.Rule rule = TypeRules.named(className);
         return rule != null && rule.kind() == Kind.UNKNOWN; // The table gives this kind only to classes without state.
+    }
+
+    /**
+     * Returns whether a binary name is that of the supertype of a library's meters or registries. They are not shared
+     * like loggers, because a durable object may have saved one.
+     */
+    public static boolean isMeter(String className) {
+        return className.equals("io.micrometer.core.instrument.Meter")
+                || className.equals("io.micrometer.core.instrument.MeterRegistry")
+                || className.equals("com.codahale.metrics.Metric");
     }
 
     /** Returns false for loggers, locks, threads and the other types that rollback shares or rejects. */

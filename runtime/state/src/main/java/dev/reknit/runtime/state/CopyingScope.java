@@ -4,6 +4,8 @@ import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.Capture;
+import dev.reknit.runtime.state.copy.CaptureLayouts;
+import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
 import dev.reknit.runtime.state.touches.EntityCopies;
@@ -103,14 +105,14 @@ abstract class CopyingScope extends Scope {
             tracked.reknit$reach(log); // Copies the untracked objects in its fields.
         }
         if (self != null && CopyRules.isCopied(self)) {
-            Capture capture = newCapture(plan);
+            Capture capture = newCapture(plan).asking((LogScope) this, /* rootHolder= */ null);
             capture.root(self);
             log.threads.copiedRoot(self, runAndLog(capture), depth);
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
             if (argument != null && needsSnapshot(argument, plan)) {
-                Capture capture = newCapture(plan);
+                Capture capture = newCapture(plan).asking((LogScope) this, /* rootHolder= */ null);
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
@@ -232,13 +234,14 @@ abstract class CopyingScope extends Scope {
 
     /** Like {@link #copy(Object)}, given the object from which it was read, if that is known. */
     void copy(Object object, @Nullable Object holder) {
+        Object from = opening ? receiver() : holder;
         if (hasCopied(object)) {
             log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
-        } else if (!isExemptFromCopy(object)) {
+        } else if (!isExemptFromCopy(object) && !Declarations.isService(object, from, (LogScope) this)) {
             StateParts.usedUnderLock(object);
-            Capture capture = newCapture(Objects.requireNonNull(plan));
+            Capture capture = newCapture(Objects.requireNonNull(plan)).asking((LogScope) this, from);
             capture.reached(object, receiver());
-            log.threads.copied(runAndLog(capture), opening ? receiver() : holder, depth);
+            log.threads.copied(runAndLog(capture), from, depth);
         }
         if (!opening || !hasUseBarriers()) {
             log.threads.read(object, hasUseBarriers(), holder);
@@ -259,6 +262,16 @@ abstract class CopyingScope extends Scope {
     /** Returns whether these reports count. A replay must roll back as the original call has, maybe in an earlier release. */
     public boolean reliesOnUseBarriers() {
         return hasUseBarriers() && !log.touches().isInReplayableCall();
+    }
+
+    /** Returns how the method copies the objects of each class. */
+    public CaptureLayouts layouts() {
+        return Objects.requireNonNull(plan).layouts();
+    }
+
+    /** Returns whether the method has {@code arguments = true}. */
+    public boolean restoresArguments() {
+        return Objects.requireNonNull(plan).arguments();
     }
 
     public boolean hasCopied(Object object) {
@@ -300,7 +313,7 @@ abstract class CopyingScope extends Scope {
     }
 
     /** Returns whether an enclosing scope has copied an object. */
-    boolean isCopiedByAnyEnclosing(Object object) {
+    public boolean isCopiedByAnyEnclosing(Object object) {
         for (int i = 0; i < depth; i++) {
             Set<Object> copiedThere = log.scope(i).copied;
             if (copiedThere != null && copiedThere.contains(object)) {

@@ -134,6 +134,17 @@ final class Application {
                                 "-Dreknit.store.default.url=" + DATABASE,
                                 "-Dreknit.store.default.shared=on");
         };
+        return run(jvm, setup, main, argument, options);
+    }
+
+    /** Runs a main class under an agent that copies the whole state for each call, as AspectJ does. */
+    List<String> runWithoutTracking(String main, String argument) throws IOException, InterruptedException {
+        String agent = "-javaagent:" + System.getProperty("reknit.libraries.agent") + "=tracking=false";
+        return run(ChildJvm.java().options(agent), Setup.AGENT, main, argument);
+    }
+
+    private List<String> run(ChildJvm jvm, Setup setup, String main, String argument, String... options)
+            throws IOException, InterruptedException {
         Path out = directory(setup).resolve(argument + ".out");
         Path err = directory(setup).resolve(argument + ".err");
         Process process = jvm.options("-ea:dev.reknit...")

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.libraries.threads.Application.Setup;
 import dev.reknit.weaver.check.Problem;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The copies of a class with {@code @OwnsState} are restored whole, and all other calls keep their rules. */
+/** The copies that {@code @OwnsState} declares are restored whole, and all other calls keep their rules. */
 @Tag("integration")
 class OwnsStateTest {
     private static final String MAIN = "com.acme.Owners";
@@ -28,10 +27,6 @@ class OwnsStateTest {
         application = new Application(folder, "owned");
         application.add("com.acme", "Idle", "@OwnsState public class Idle { void run() {} }");
         application.add("com.acme", "Base", "@OwnsState public abstract class Base {}");
-        Files.writeString(folder.resolve("library/reknit.properties"), """
-                reknit/ephemeral = com.google.common.jimfs.JimfsFileSystem.provider
-                reknit/ephemeral = com.google.common.jimfs.JimfsFileSystem.userLookupService
-                """);
         problems = application.build();
     }
 
@@ -57,12 +52,12 @@ class OwnsStateTest {
 
     @ParameterizedTest
     @MethodSource("slowSetups")
-    void jimfs_matchesItsTwinOnlyWithTheDeclaration(Setup setup) throws Exception {
+    void jimfs_matchesItsTwin(Setup setup) throws Exception {
         long seed = Long.getLong("reknit.seed", 1);
         System.out.println("reknit.seed=" + seed);
 
         assertThat(application.run(setup, MAIN, "twin", "-Dreknit.seed=" + seed))
-                .containsExactly("declared: 666 failures, many states", "undeclared: differs after call N");
+                .containsExactly("666 failures, many states");
     }
 
     @ParameterizedTest
@@ -70,13 +65,11 @@ class OwnsStateTest {
     void nestedCalls_keepTheirOwnRules(Setup setup) throws Exception {
         assertThat(application.run(setup, MAIN, "cases"))
                 .containsExactly(
-                        "assertion: true",
-                        "assertion: passes",
                         "subclass: declined []",
                         "handle passed back: declined []",
                         "asynchronous retry: returned [/3=x]",
-                        "hidden writes: [1, 1, 1, 1, 1]",
                         "hidden writes: [0, 0, 0, 0, 0]",
+                        "undeclared: true",
                         "caller fails: declined []",
                         "after a getter: declined []",
                         "returned handle: declined []",

@@ -82,7 +82,9 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
     }
 
     private boolean isIncluded() {
-        boolean isRefused = call == Call.JOURNALED && place == Place.DURABLE_SERVICE;
+        // The build rejects a plain writer under the holder's own lock, unless a library makes the write.
+        boolean isRefused = (call == Call.JOURNALED && place == Place.DURABLE_SERVICE)
+                || (other == Other.OWN_LOCK && !isBean() && !isDurable() && kind.canBeDurable());
         boolean variesAccess = kind.isPrimitive()
                 || List.of(StateKind.ATOMIC_LONG, StateKind.ARRAY, StateKind.CONCURRENT_MAP)
                         .contains(kind);
@@ -101,9 +103,9 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         return place == Place.WOVEN_BEAN || place == Place.UNWOVEN_BEAN;
     }
 
-    /** A bean that is injected into a durable object is not state, nor are the entries of a Guava cache. */
+    /** An injected bean is not state if it is unwoven or its caller is durable. Nor is a meter. */
     boolean isState() {
-        return !(isBean() && call.isDurable) && kind != StateKind.GUAVA;
+        return !(isBean() && call.isDurable) && place != Place.UNWOVEN_BEAN && kind != StateKind.METER;
     }
 
     /** A nested call that meets another annotated one writes both numbers, which shows whether it stays whole. */

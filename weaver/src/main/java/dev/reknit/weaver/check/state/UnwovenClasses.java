@@ -71,7 +71,8 @@ public final class UnwovenClasses {
                         || whyUnsaveable(type, index) != null);
     }
 
-    private static boolean mentionsReknit(byte[] classFile) {
+    /** Returns whether a class file names one of Reknit's types. */
+    public static boolean mentionsReknit(byte[] classFile) {
         return new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE);
     }
 

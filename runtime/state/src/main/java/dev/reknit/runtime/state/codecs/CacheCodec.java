@@ -12,13 +12,10 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec for a Caffeine cache. It uses only the cache's public map view, because other threads use the nodes and
+ * The codec for a cache of Caffeine or Guava. It uses only the cache's public map view, because other threads use the nodes and
  * buffers at any time. The application's Caffeine may be another copy than the runtime's, so it is called by reflection.
  */
 public final class CacheCodec extends Codec<Object, MapCodec.Entries> {
-    /** The end of the package's name. The whole name would be relocated with the agent's own copy. */
-    private static final String PACKAGE = ".benmanes.caffeine.cache";
-
     private static final ClassValue<Optional<Method>> AS_MAP = new ClassCache<>() {
         @Override
         protected Optional<Method> computeValue(Class<?> type) {
@@ -35,9 +32,15 @@ public final class CacheCodec extends Codec<Object, MapCodec.Entries> {
 
     /** Returns whether a class is that of a cache, or of its map view. */
     public static boolean covers(Class<?> type) {
-        return type.getPackageName().endsWith(PACKAGE)
+        return isInPackage(type)
                 && (ConcurrentMap.class.isAssignableFrom(type)
                         || AS_MAP.get(type).isPresent());
+    }
+
+    /** Returns whether a class is in the package of the caches. Whole names would be relocated with the agent. */
+    public static boolean isInPackage(Class<?> type) {
+        String name = type.getPackageName();
+        return name.endsWith(".benmanes.caffeine.cache") || name.endsWith(".google.common.cache");
     }
 
     /** Returns the map of a cache or of the JDK's concurrent maps; null for any other object. */

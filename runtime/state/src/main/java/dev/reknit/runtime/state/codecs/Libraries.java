@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.codecs;
 
+import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CommitListener;
 import dev.reknit.runtime.state.StateParts;
@@ -12,6 +13,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.security.CodeSource;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -245,7 +247,18 @@ public final class Libraries {
         return outer == null ? null : valueOf(outer, inner);
     }
 
-    private static @Nullable Object valueOf(Field field, Object holder) {
+    /** Returns the accessible instance fields of reference types that a class declares. */
+    public static List<Field> referenceFields(Class<?> type) {
+        OpenPackages.share(type);
+        return declaredFields(type)
+                .filter(each -> !Modifier.isStatic(each.getModifiers())
+                        && !each.getType().isPrimitive()
+                        && each.trySetAccessible())
+                .toList();
+    }
+
+    /** Reads an accessible field. */
+    public static @Nullable Object valueOf(Field field, Object holder) {
         try {
             return field.get(holder);
         } catch (IllegalAccessException impossible) {

@@ -90,7 +90,8 @@ public final class TypeRules {
             java.lang.Object java.lang.Number java.lang.Record java.lang.Enum java.util.AbstractCollection java.util.AbstractList
             java.util.AbstractSequentialList java.util.AbstractSet java.util.AbstractQueue java.util.AbstractMap
             java.util.EventObject java.util.Dictionary java.time.Clock java.time.ZoneId
-            java.time.chrono.AbstractChronology
+            java.time.chrono.AbstractChronology java.nio.file.spi.FileSystemProvider
+            java.nio.file.attribute.UserPrincipalLookupService
             """);
     }
 

@@ -5,6 +5,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FieldsCodec;
@@ -13,10 +14,13 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.copy.Declarations.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +43,7 @@ public final class Capture implements Codec.References {
     private final Deque<Found> pending = new ArrayDeque<>(4);
 
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
-    private final List<Unsaved> unsaved = new ArrayList<>(0);
+    private List<Unsaved> unsaved = List.of();
     private final boolean failsIfUncapturable;
     /** The receiver given to {@link #reached}, from which an error message searches the path; or null. */
     private @Nullable Object reachedFrom;
@@ -56,10 +60,19 @@ public final class Capture implements Codec.References {
     /** Whether the root is a durable object, whose state excludes a container's beans. */
     private boolean isRootDurable;
 
+    /** The scope for which the {@link Declarations} are followed; null if they are not. */
+    private @Nullable LogScope asking;
+
+    /** The object from which that scope has read the root; null if it is unknown. */
+    private @Nullable Object holder;
+
+    /** See {@link GraphSnapshot#owned}. */
+    private @Nullable Set<Object> owned;
+
     // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
 
-    /** The path of the referrer; null while the roots are added. */
-    private @Nullable ObjectPath referrerPath;
+    /** The referrer; null while the roots are added. */
+    private @Nullable Found referrer;
 
     /**
      * Whether the path to the references has a transient field. They are then <i>optional</i>: an object that cannot be
@@ -67,7 +80,19 @@ public final class Capture implements Codec.References {
      */
     private boolean referrerIsOptional;
 
-    private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}
+    record Found(
+            Object object,
+            ObjectPath place,
+            CaptureLayout layout,
+            @Nullable Found referrer,
+            byte verdictNumber, // With a reference, an instance would be larger.
+            boolean optional) {
+        private static final Verdict[] VERDICTS = Verdict.values();
+
+        Verdict verdict() {
+            return VERDICTS[verdictNumber];
+        }
+    }
 
     /**
      * Begins a traversal.
@@ -79,6 +104,13 @@ public final class Capture implements Codec.References {
         this.layouts = layouts;
         this.seen = seen;
         this.failsIfUncapturable = failsIfUncapturable;
+    }
+
+    /** Has the traversal follow the {@link Declarations}, given the object from which a scope has read the root. */
+    public Capture asking(LogScope scope, @Nullable Object rootHolder) {
+        asking = scope;
+        holder = rootHolder;
+        return this;
     }
 
     /** Adds the receiver as a root. Its fields are copied even if its type normally needs no copy, such as an enum. */
@@ -119,7 +151,9 @@ public final class Capture implements Codec.References {
                 throw new CaptureRejection(saved, layouts).of(unsaved, reachedFrom);
             }
             completed = true;
-            return new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
+            GraphSnapshot snapshot = new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
+            snapshot.owned = owned;
+            return snapshot;
         } finally {
             if (!completed) {
                 added.forEach(seen::remove);
@@ -162,7 +196,7 @@ public final class Capture implements Codec.References {
         } catch (Exception | LinkageError failure) {
             String reason = "reading " + object.getClass().getName() + " threw " + failure;
             if (!found.optional()) {
-                unsaved.add(new Unsaved(object, found.place(), reason, failure));
+                addUnsaved(new Unsaved(object, found.place(), reason, failure));
             }
             return;
         } catch (Error fatal) {
@@ -178,7 +212,7 @@ public final class Capture implements Codec.References {
         if (size >= LargeCopies.LARGE && size > (largest == null ? 0 : largest.elements())) {
             largest = new LargeCopies.Copy(object, found.place(), size);
         }
-        referrerPath = found.place();
+        referrer = found;
         referrerIsOptional = found.optional() || isTransient;
         codec.references(contents, this);
     }
@@ -245,15 +279,35 @@ public final class Capture implements Codec.References {
         if (referrerIsOptional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
             return;
         }
-        if (seen.add(target)) {
+        Verdict verdict = asking == null || layout.refusal() != null || seen.contains(target)
+                ? Verdict.OPEN
+                : Declarations.of(target, referrer, holder, asking);
+        if (verdict != Verdict.SERVICE && seen.add(target)) {
             added.add(target);
-            ObjectPath at = new ObjectPath(referrerPath, step);
+            ObjectPath at = new ObjectPath(referrer == null ? null : referrer.place(), step);
+            if (verdict == Verdict.OWNED) {
+                addOwned(target);
+            }
             if (layout.refusal() == null) {
-                pending.add(new Found(target, at, layout, referrerIsOptional));
+                pending.add(new Found(target, at, layout, referrer, (byte) verdict.ordinal(), referrerIsOptional));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
-                unsaved.add(new Unsaved(target, at, reason, null));
+                addUnsaved(new Unsaved(target, at, reason, null));
             }
+        }
+    }
+
+    private void addUnsaved(Unsaved part) {
+        unsaved = unsaved.isEmpty() ? new ArrayList<>() : unsaved;
+        unsaved.add(part);
+    }
+
+    private void addOwned(Object object) {
+        if (referrer == null) {
+            owned = seen; // It contains all that the root leads to.
+        } else {
+            owned = owned == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : owned;
+            owned.add(object);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.copy;
 
+import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.SourceProbe;
@@ -11,13 +12,16 @@ import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
 import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -32,6 +36,27 @@ public final class CaptureLayouts {
 
     private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
     private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
+    private final ClassValue<Origin> origins = cache(this::findOrigin);
+
+    /** Whose class an object has, for {@link Declarations}. */
+    enum Origin {
+        APPLICATION,
+        /** Also the caches and lazy values that are rolled back like the JDK's containers. */
+        JDK,
+        METER,
+        /** A proxy or a mock. */
+        GENERATED,
+        /** An application's subclass of a library's class. */
+        SUBCLASS,
+        /** A library's collection, map, entry or record. Its contents are the application's. */
+        CONTAINER,
+        LIBRARY;
+
+        /** Returns false for the containers, which only pass on the declaration of the field that holds them. */
+        boolean hasOwnFields() {
+            return this != JDK && this != CONTAINER;
+        }
+    }
 
     /**
      * Creates an empty cache.
@@ -48,10 +73,10 @@ public final class CaptureLayouts {
         this.isAtomic = isAtomic;
     }
 
-    private static ClassValue<CaptureLayout> cache(Function<Class<?>, CaptureLayout> how) {
+    private static <V> ClassValue<V> cache(Function<Class<?>, V> how) {
         return new ClassCache<>() {
             @Override
-            protected CaptureLayout computeValue(Class<?> type) {
+            protected V computeValue(Class<?> type) {
                 return how.apply(type);
             }
         };
@@ -67,6 +92,33 @@ public final class CaptureLayouts {
      */
     CaptureLayout ofReceiver(Class<?> type) {
         return receiverLayouts.get(type);
+    }
+
+    Origin originOf(Class<?> type) {
+        return origins.get(type);
+    }
+
+    private Origin findOrigin(Class<?> type) {
+        if (type.isArray()
+                || TypeRules.isJdk(type)
+                || TrackedCollection.class.isAssignableFrom(type)
+                || CacheCodec.isInPackage(type)
+                || (type.getName().startsWith("kotlin.") && type.getName().endsWith("LazyImpl"))) {
+            return Origin.JDK;
+        } else if (Libraries.hasLibraryState(type) && ThreadSafety.isMeter(type)) {
+            return Origin.METER;
+        } else if (GeneratedClasses.bean(type) != type) {
+            return Origin.GENERATED;
+        } else if (isOfApplication(type) || Libraries.isNamed(type)) {
+            Origin parent = originOf(type.getSuperclass());
+            boolean isOwn = parent == Origin.JDK || parent == Origin.APPLICATION || Libraries.isNamed(type);
+            return isOwn ? Origin.APPLICATION : Origin.SUBCLASS;
+        }
+        boolean isContainer = type.isRecord()
+                || Collection.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type)
+                || Map.Entry.class.isAssignableFrom(type);
+        return isContainer ? Origin.CONTAINER : Origin.LIBRARY;
     }
 
     private CaptureLayout layoutByRules(Class<?> type) {

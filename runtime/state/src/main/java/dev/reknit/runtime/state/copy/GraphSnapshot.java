@@ -84,6 +84,9 @@ public final class GraphSnapshot extends Several {
     /** The time at which {@code CallUses} began to watch the objects; 0 if it does not. */
     public long watchedAt;
 
+    /** Contains those of the objects that a field declares as its holder's data; null if there are none. */
+    public @Nullable Set<Object> owned;
+
     public GraphSnapshot(List<Saved<?, ?>> inOrderOfDiscovery, List<Unsaved> unsaved, int objects) {
         this.unsaved = unsaved;
         this.objects = objects;

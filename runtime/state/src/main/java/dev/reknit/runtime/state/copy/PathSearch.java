@@ -8,9 +8,11 @@ import dev.reknit.runtime.state.codecs.ReflectedFields;
 import dev.reknit.runtime.state.wrappers.TrackedDelegate;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +29,14 @@ public final class PathSearch implements Codec.References {
     /** Whether the search also follows a view to the collection that it writes to. */
     private final boolean unwraps;
 
-    private @Nullable ObjectPath current;
+    private @Nullable Reached current;
     private @Nullable ObjectPath found;
 
     /** Whether the search has met objects whose contents it could not follow. */
     private boolean isIncomplete;
 
-    private record Reached(Object object, ObjectPath path) {}
+    private record Reached(
+            Object object, ObjectPath path, @Nullable Reached holder) {}
 
     private PathSearch(Predicate<Object> target, boolean unwraps) {
         this.target = target;
@@ -45,13 +48,23 @@ public final class PathSearch implements Codec.References {
         return search(root, each -> each == target, /* unwraps= */ false).found;
     }
 
+    /** Returns the objects on that path, from the target's holder back to the root; empty if there is no path. */
+    static List<Object> holdersOf(Object target, Object root) {
+        PathSearch search = search(root, each -> each == target, /* unwraps= */ false);
+        List<Object> holders = new ArrayList<>();
+        for (Reached each = search.found == null ? null : search.current; each != null; each = each.holder()) {
+            holders.add(each.object());
+        }
+        return holders;
+    }
+
     /** Like {@link #find}, but only through the fields of the nearest objects, so it takes no lock of a collection. */
     public static @Nullable ObjectPath findByFields(Object root, Object target) {
         PathSearch search = new PathSearch(each -> each == target, /* unwraps= */ false);
         search.reach(root, root.getClass());
         while (search.found == null && !search.pending.isEmpty() && search.seen.size() < MAX_SEARCHED_BY_FIELDS) {
             Reached next = search.pending.remove();
-            search.current = next.path();
+            search.current = next;
             PartLayout.of(next.object()).codecs().stream()
                     .filter(ReflectedFields.class::isInstance)
                     .forEach(each -> search.follow(each, next.object()));
@@ -88,7 +101,7 @@ public final class PathSearch implements Codec.References {
     }
 
     private void visit(Reached next) {
-        current = next.path();
+        current = next;
         if (unwraps && PartLayout.hidesTarget(next.object())) {
             unwrap(next.object());
         }
@@ -123,12 +136,12 @@ public final class PathSearch implements Codec.References {
 
     private void reach(@Nullable Object object, Object step) {
         if (object != null && found == null && target.test(object)) {
-            found = new ObjectPath(current, step);
+            found = new ObjectPath(current == null ? null : current.path(), step);
         } else if (object != null
                 && seen.size() < MAX_SEARCHED
                 && !PartLayout.of(object).codecs().isEmpty()
                 && seen.add(object)) {
-            pending.add(new Reached(object, new ObjectPath(current, step)));
+            pending.add(new Reached(object, new ObjectPath(current == null ? null : current.path(), step), current));
         }
     }
 

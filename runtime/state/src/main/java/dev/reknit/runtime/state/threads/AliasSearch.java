@@ -16,6 +16,7 @@ import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.codecs.ValueCodec;
@@ -49,7 +50,7 @@ final class AliasSearch {
             boolean isWoven = ThreadTraits.hasUseBarriers(type);
             if (isRuntime(type)
                     || (isWoven && type.isHidden())
-                    || ThreadTraits.of(type).isMeter()
+                    || ThreadSafety.isMeter(type)
                     || CacheCodec.covers(type)
                     || TypeRules.find(type) != null) {
                 return fields;

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state.threads;
 
 import static dev.reknit.runtime.state.threads.ThreadTraits.FREE_COPIES;
 import static dev.reknit.runtime.state.threads.ThreadTraits.FREE_WORK;
-import static dev.reknit.runtime.state.threads.ThreadTraits.FUNCTION;
 import static dev.reknit.runtime.state.threads.ThreadTraits.JDK;
 import static dev.reknit.runtime.state.threads.ThreadTraits.OPAQUE;
 import static dev.reknit.runtime.state.threads.ThreadTraits.SMALL;
@@ -25,6 +24,7 @@ import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.touches.Closures;
 import java.nio.Buffer;
@@ -156,14 +156,14 @@ public final class CallUses {
      * @param isRoot whether the snapshot begins at the receiver or an argument, and not at an object that was read
      */
     void watchIfShared(GraphSnapshot snapshot, LogScope scope, @Nullable Object holder, boolean isRoot) {
-        if (!snapshot.isEmpty() && OwnedState.owns(scope, holder)) {
+        if (!snapshot.isEmpty() && OwnedState.ownsAny(snapshot, scope, holder)) {
             owned = owned == null ? new OwnedState(this) : owned;
             GraphSnapshot ofOthers = owned.take(snapshot, scope);
             watchUnowned(ofOthers, scope, holder, isRoot);
             snapshot.watchedAt = ofOthers.watchedAt;
         } else {
             watchUnowned(snapshot, scope, holder, isRoot);
-            if (snapshot.watchedAt != 0 && OwnedState.isDeclared(holder)) {
+            if (snapshot.watchedAt != 0 && Declarations.ownsAny(holder)) {
                 OwnedState.readByOtherCall(snapshot, this);
             }
         }
@@ -185,7 +185,6 @@ public final class CallUses {
             ThreadTraits traits = ThreadTraits.of(object.getClass());
             hasCopiedFields |= isInReceiver && object instanceof Tracked;
             isShared = traits.isConcurrent()
-                    || (isInReceiver && traits.mayBeService())
                     || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
         }
         if (isShared || hasCopiedFields) {
@@ -245,7 +244,7 @@ public final class CallUses {
                 : !has(traits, TRACKED_COLLECTION)) {
             WatchedObject created = new WatchedObject(copy);
             watched.put(object, created);
-            if (created.traits.isConcurrent() || created.traits.isMeter()) {
+            if (created.traits.isConcurrent()) {
                 endWalk();
             }
             if (has(traits, VIEW)) {
@@ -417,22 +416,11 @@ public final class CallUses {
         if (found != null) {
             aliases.usedDirectly(found);
             openGroup(found);
-        } else if (has(traits, FUNCTION) && !windows.isEmpty()) {
-            abandonMeter(windows.get(windows.size() - 1));
         }
         if (mayBeView(traits, found)) {
             openBehind(object);
         }
         aliases.add(object);
-    }
-
-    /** A meter that runs a function has its window open for long, so its changes are never taken for the call's. */
-    private void abandonMeter(Window window) {
-        if (window.group != null && window.group.traits.isMeter()) {
-            window.slots.forEach(each -> each.openWindows--);
-            window.group.isGroupOpen = false;
-            windows.remove(windows.size() - 1);
-        }
     }
 
     public void lending(Object object) {

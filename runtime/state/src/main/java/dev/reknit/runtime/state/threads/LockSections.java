@@ -5,6 +5,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.copy.Declarations;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -171,7 +172,7 @@ public final class LockSections {
         if (self != null && ThreadTraits.of(self.getClass()).isConcurrent() && Thread.holdsLock(self)) {
             ended.get(count - 1).monitor = self;
         }
-        if (OwnedState.isDeclared(self)) {
+        if (Declarations.ownsAny(self)) {
             ended.get(count - 1).owner = self;
         }
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exempts the copies of calls on a class with {@link OwnsState} from the inference of {@link CallUses}. They are not
+ * Exempts the copies that {@link OwnsState} declares from the inference of {@link CallUses}. They are not
  * watched, and so are restored whole. The use barriers keep running, for the objects that other calls watch.
  *
  * <p>An enclosing call may watch the same objects already, and its older copy then decides about its rollback. So one
@@ -33,13 +33,18 @@ final class OwnedState {
         this.uses = uses;
     }
 
-    static boolean isDeclared(@Nullable Object receiver) {
+    private static boolean isDeclared(@Nullable Object receiver) {
         return receiver != null && receiver.getClass().isAnnotationPresent(OwnsState.class);
     }
 
     /** Returns whether a scope owns an object that it has read from a holder, which may be unknown. */
     static boolean owns(LogScope scope, @Nullable Object holder) {
         return isDeclared(scope.actsFor()) && (holder == null || !isOfAnother(holder, scope));
+    }
+
+    /** Returns whether a scope owns any object of a snapshot, by its class or by a field. */
+    static boolean ownsAny(GraphSnapshot snapshot, LogScope scope, @Nullable Object holder) {
+        return snapshot.owned == null ? owns(scope, holder) : holder == null || !isOfAnother(holder, scope);
     }
 
     private static boolean isOfAnother(Object object, LogScope scope) {
@@ -58,11 +63,12 @@ final class OwnedState {
         });
     }
 
-    /** Covers a new snapshot. Returns the part that lies within other checkpointed objects, and keeps their rules. */
+    /** Covers a new snapshot. Returns the part that is not declared, or lies within other checkpointed objects. */
     GraphSnapshot take(GraphSnapshot snapshot, LogScope scope) {
         Set<@Nullable ObjectPath> placesOfOthers = Collections.newSetFromMap(new IdentityHashMap<>(0));
         List<Saved<?, ?>> ofOthers = new ArrayList<>(0);
         List<WatchedSlot> slots = new ArrayList<>(0);
+        Set<Object> declared = isDeclared(scope.actsFor()) ? null : snapshot.owned;
         UndoLog paused = UndoLog.pause(); // A comparison may run application code.
         try {
             for (Saved<?, ?> each : snapshot.contents()) { // A referrer precedes the objects that it has led to.
@@ -70,6 +76,8 @@ final class OwnedState {
                 if (isOfAnother(each.object(), scope)
                         || placesOfOthers.contains(each.place().owner())) {
                     placesOfOthers.add(each.place());
+                    ofOthers.add(each);
+                } else if (declared != null && !declared.contains(each.object())) {
                     ofOthers.add(each);
                 } else if (watched != null) {
                     watched.isCovered = true;
@@ -83,7 +91,7 @@ final class OwnedState {
             uses.open(slots);
             covers.add(new Cover(scope.depth, slots));
         }
-        return new GraphSnapshot(ofOthers, List.of(), placesOfOthers.size());
+        return new GraphSnapshot(ofOthers, List.of(), ofOthers.size());
     }
 
     /** Closes the windows of the scope that ends at a depth. */

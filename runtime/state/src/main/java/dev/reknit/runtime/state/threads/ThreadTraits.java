@@ -8,6 +8,7 @@ import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import java.io.Serializable;
@@ -34,12 +35,8 @@ import java.util.concurrent.TimeUnit;
  *     failed call that has only read a ticket counter must not reset the tickets of other threads
  * @param hasCalls whether it has checkpointed methods, by which other threads may change it, as several carts change
  *     one stock
- * @param isMeter whether it is a meter or a registry of Micrometer or Dropwizard Metrics. A timer runs the body of a
- *     call, while other requests record their times
- * @param mayBeService whether it is unwoven, so that its synchronized blocks are unknown, and is no collection, record
- *     or other serializable data. Several requests share an injected client of that kind
  */
-record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boolean isMeter, boolean mayBeService) {
+record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls) {
     // ---- budgets
 
     /** The references that the windows on one object may compare. A loop over a shared queue would be quadratic. */
@@ -95,11 +92,8 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
     /** A sorted set of the JDK, which may be a range of another. */
     static final int SORTED_SET = 1 << 5;
 
-    /** A lambda or an anonymous class, such as the body that a timer measures. */
-    static final int FUNCTION = 1 << 6;
-
     /** A lambda of a class without use barriers, which may write to the objects in the static fields of that class. */
-    static final int UNWOVEN_LAMBDA = 1 << 7;
+    static final int UNWOVEN_LAMBDA = 1 << 6;
 
     private static final ClassValue<Integer> BITS = new ClassValue<>() {
         @Override
@@ -111,7 +105,6 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
                     | (isJdk ? JDK : 0)
                     | (isJdk && isView(type) ? VIEW : 0)
                     | (isJdk && SortedSet.class.isAssignableFrom(type) ? SORTED_SET : 0)
-                    | (isFunction(type) ? FUNCTION : 0)
                     | (type.isHidden() && !isMarked(type) ? UNWOVEN_LAMBDA : 0);
         }
     };
@@ -140,14 +133,6 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
     /** Returns whether any of some bits is set. */
     static boolean has(int traits, int bits) {
         return (traits & bits) != 0;
-    }
-
-    private static boolean isFunction(Class<?> type) {
-        try {
-            return type.isHidden() || type.isAnonymousClass();
-        } catch (LinkageError missingOuterClass) {
-            return false;
-        }
     }
 
     private static boolean isView(Class<?> type) {
@@ -192,7 +177,7 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
                 || Vector.class.isAssignableFrom(type)
                 || Hashtable.class.isAssignableFrom(type)
                 || type == StringBuffer.class;
-        return new ThreadTraits(true, isConcurrent, false, false, false);
+        return new ThreadTraits(true, isConcurrent, false);
     }
 
     private static ThreadTraits ofOther(Class<?> type) {
@@ -203,18 +188,9 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls, boole
                 parent.isConcurrent
                         || declares(type, "reknit$locks")
                         || declaresSynchronization(type)
+                        || (Libraries.isLibrary(type) && !type.isRecord() && ThreadSafety.synchronizes(type))
                         || CacheCodec.covers(type),
-                parent.hasCalls || declares(type, "reknit$scopes"),
-                parent.isMeter
-                        || type.getName().equals("io.micrometer.core.instrument.AbstractMeter")
-                        || type.getName().equals("io.micrometer.core.instrument.MeterRegistry")
-                        || type.getName().equals("com.codahale.metrics.MetricRegistry")
-                        || type.getName().equals("com.codahale.metrics.Timer"),
-                !(Tracked.class.isAssignableFrom(type)
-                        || Serializable.class.isAssignableFrom(type)
-                        || Iterable.class.isAssignableFrom(type)
-                        || Map.class.isAssignableFrom(type)
-                        || type.isRecord()));
+                parent.hasCalls || declares(type, "reknit$scopes"));
     }
 
     /** Returns whether the weaver has added a marker. Reading its value would initialize the class. */

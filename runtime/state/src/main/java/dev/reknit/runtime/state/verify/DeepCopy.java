@@ -11,6 +11,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.Ephemerals;
 import dev.reknit.runtime.state.verify.CopyNode.Kind;
@@ -197,9 +198,9 @@ public final class DeepCopy {
         }
     }
 
-    /** Returns whether an object is a lambda or a container's bean, or has a {@linkplain TypeRules type rule}. */
+    /** Returns whether an object is a lambda, a meter or a container's bean, or has a {@linkplain TypeRules type rule}. */
     private static boolean isOpaque(Object object, Class<?> type) {
-        return type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object);
+        return type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object) || ThreadSafety.isMeter(type);
     }
 
     // ---- arrays, collections and other objects of the JDK
