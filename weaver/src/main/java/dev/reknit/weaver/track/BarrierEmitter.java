@@ -71,6 +71,12 @@ final class BarrierEmitter {
         call(Names.LOG, "meet", OBJECT);
     }
 
+    /** Has the parameter in a local variable copied, in case it turns out to be state. */
+    void reportPossiblePart(int local) {
+        code.visitVarInsn(Opcodes.ALOAD, local);
+        call(Names.ARGUMENT_PARTS, "meet", OBJECT);
+    }
+
     // ---- fields
 
     /** Calls the method that {@link Members} adds to the declaring class, which logs the fields of the target. */

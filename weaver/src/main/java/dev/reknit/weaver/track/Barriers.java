@@ -54,6 +54,9 @@ final class Barriers extends Operands {
 
     private final Set<Label> catchBlocks = new HashSet<>();
     private boolean beginsCatchBlock;
+    /** Null in the dry run, and in a constructor. */
+    private @Nullable PartParameters parts;
+
     private int uses;
     private int stores;
     private boolean omitsUses;
@@ -129,9 +132,18 @@ final class Barriers extends Operands {
         for (Type each : Type.getArgumentTypes(body.descriptor())) {
             if (each.getSort() == Type.OBJECT && !Escapes.isValue(each)) {
                 emit.reportParameter(local);
+                if (parts != null && body.checkpointed() && !body.isStatic() && parts.includes(each)) {
+                    emit.reportPossiblePart(local);
+                }
             }
             local += each.getSize();
         }
+    }
+
+    /** Has a checkpointed method copy the arguments that may be parts of its state. */
+    Barriers copying(PartParameters selected) {
+        parts = selected;
+        return this;
     }
 
     /** Returns false in the dry run, so that these barriers alone give no method a second body. */

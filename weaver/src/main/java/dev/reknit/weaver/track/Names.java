@@ -4,6 +4,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.Recorded;
+import dev.reknit.runtime.state.ArgumentParts;
 import dev.reknit.runtime.state.ArrayLog;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.FieldWriters;
@@ -28,6 +29,7 @@ final class Names {
     static final String ARRAYS = Type.getInternalName(ArrayLog.class);
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
+    static final String ARGUMENT_PARTS = Type.getInternalName(ArgumentParts.class);
     static final String BIRTHS = Type.getInternalName(Births.class);
     static final String LIBRARY_LOG = Type.getInternalName(LibraryLog.class);
     static final String USE_LOG = Type.getInternalName(UseLog.class);

@@ -338,6 +338,8 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Writes the bodies with barriers. */
     private final class ScopedBodies extends ClassVisitor {
+        private final PartParameters parts = new PartParameters(type, index);
+
         ScopedBodies() {
             super(OpenedClassReader.ASM_API);
         }
@@ -373,7 +375,8 @@ public final class TrackingRewriter extends ClassVisitor {
                     type.version(), access, name, descriptor, log, localsWithLog, found.checkpointed());
             return new ScopedBody(
                     new Barriers(new LockBarriers(code, body), nest, escapes, openFields, body)
-                            .omittingUses(found.omitsUses()),
+                            .omittingUses(found.omitsUses())
+                            .copying(parts),
                     log);
         }
     }

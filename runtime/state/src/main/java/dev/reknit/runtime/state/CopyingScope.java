@@ -116,13 +116,11 @@ abstract class CopyingScope extends Scope {
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
-            if (CopyRules.hasWovenLibraries && plan.arguments()) {
+            if (plan.arguments()) {
                 noteRoot(argument);
             }
         }
-        if (CopyRules.hasWovenLibraries) {
-            noteRoot(self);
-        }
+        noteRoot(self);
     }
 
     /** Even if the plan does not roll back arguments, one that an enclosing scope has copied counts as state. */
@@ -184,6 +182,7 @@ abstract class CopyingScope extends Scope {
     private boolean copyIfPart(CommitListener owner, Object object) {
         boolean isPart = owner.mayHave(object);
         if (isPart) {
+            noteAsState(object);
             copy(object);
         }
         return isPart;
@@ -203,11 +202,28 @@ abstract class CopyingScope extends Scope {
         return isCopied || mayBeOfLibrary;
     }
 
-    /** Notes an object at which this call would begin a copy of the woven libraries in it. */
+    /** Notes an object at which the state of this call begins, for the searches of a rollback. */
     private void noteRoot(@Nullable Object root) {
-        if (root != null) {
+        if (CopyRules.hasWovenLibraries && root != null) {
             log.scopes().libraryParts().read(/* holder= */ null, root, CopyRules.isCopied(root));
         }
+        noteAsState(root);
+    }
+
+    private void noteAsState(@Nullable Object object) {
+        ArgumentParts arguments = log.scopes().argumentParts;
+        if (arguments != null) {
+            arguments.roots.add(object);
+        }
+    }
+
+    /** Copies an argument that {@linkplain ArgumentParts may be state}, without the objects that cannot be restored. */
+    GraphSnapshot copyPossiblePart(Object argument) {
+        Capture capture = newCapture(Objects.requireNonNull(plan));
+        capture.optionalRoot(argument);
+        GraphSnapshot snapshot = runAndLog(capture);
+        log.threads.copiedRoot(argument, snapshot, depth);
+        return snapshot;
     }
 
     /** Copies an untracked object that code has read, unless this call needs no copy of it. */
@@ -223,6 +239,7 @@ abstract class CopyingScope extends Scope {
         // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
         boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
         if (!isViewOfTracked || log.scopes().mayBeReplayed()) {
+            noteAsState(object);
             copy(object, holder);
         }
     }

@@ -46,6 +46,10 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
             if (CopyRules.hasWovenLibraries) {
                 log.scopes().libraryParts().spareOthers(scope);
             }
+            ArgumentParts arguments = log.scopes().argumentParts;
+            if (arguments != null) {
+                arguments.findOthers(scope);
+            }
             log.threads.rollBack(scope, failures, handsOver);
             if (isPendingIn(scope)) {
                 cause = null;

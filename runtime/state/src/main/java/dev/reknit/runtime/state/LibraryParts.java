@@ -181,13 +181,14 @@ final class LibraryParts {
             read.add(log.scope(i).receiver());
         }
         if (!doubtful.isEmpty()) {
-            searchFor(doubtful).removeReachable(read);
+            searchFor(doubtful, log).removeReachable(read);
         }
         others.addAll(doubtful);
         return others;
     }
 
-    private StateSearch searchFor(Set<Object> sought) {
+    /** Prepares a search that also follows the old references in a log. */
+    static StateSearch searchFor(Set<Object> sought, UndoLog log) {
         StateSearch search = new StateSearch(sought);
         for (EntryCursor entry = new EntryCursor(log, 0); entry.next(); ) {
             Object changed = entry.target();

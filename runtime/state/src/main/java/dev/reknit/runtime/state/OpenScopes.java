@@ -17,6 +17,10 @@ public final class OpenScopes {
     /** Null until this thread has used a woven library in a scope. */
     private @Nullable LibraryParts libraryParts;
 
+    /** Null until the outermost call has copied an argument that may be a part of the state. */
+    @Nullable
+    ArgumentParts argumentParts;
+
     OpenScopes(UndoLog log) {
         this.log = log;
     }
@@ -38,6 +42,9 @@ public final class OpenScopes {
         depth--;
         if (libraryParts != null && depth == 0) {
             libraryParts.clear();
+        }
+        if (argumentParts != null && depth == 0) {
+            argumentParts = null;
         }
     }
 

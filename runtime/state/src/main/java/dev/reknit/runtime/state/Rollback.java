@@ -78,7 +78,14 @@ public final class Rollback {
 
     /** Decides which changes stay because of other threads, and removes their touches. */
     void separate(List<Touch> touched) {
-        left = log.threads.decide(failures, touched, spared);
+        ArgumentParts arguments = log.scopes().argumentParts;
+        Set<Object> unrestored = spared;
+        if (arguments != null && !arguments.outsideState.isEmpty()) { // Their tracked changes are still undone.
+            unrestored = Collections.newSetFromMap(new IdentityHashMap<>());
+            unrestored.addAll(spared);
+            unrestored.addAll(arguments.outsideState);
+        }
+        left = log.threads.decide(failures, touched, unrestored);
     }
 
     /** Undoes, counts and drops the newest entry. */
@@ -109,9 +116,11 @@ public final class Rollback {
         return spared.contains(entry.changed());
     }
 
-    /** Returns whether an object keeps its changes, because a woven library has made them outside the state. */
+    /** Returns whether an object keeps its changes, because it is an argument or a library's, and not state. */
     public boolean isOutsideState(Object object) {
-        return CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object);
+        ArgumentParts arguments = log.scopes().argumentParts;
+        return (arguments != null && arguments.outsideState.contains(object))
+                || (CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object));
     }
 
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */

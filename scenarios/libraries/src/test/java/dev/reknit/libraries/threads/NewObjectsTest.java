@@ -37,6 +37,17 @@ class NewObjectsTest {
         check(Setup.PLUGIN, "Carried", "threads");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "AGENT"})
+    void argument_isRestoredOnlyIfItIsAPart(Setup setup) throws Exception {
+        check(setup, "Arguments", "parts", STRICT);
+    }
+
+    @Test
+    void argumentThatAnotherThreadHasChanged_keepsThatChange() throws Exception {
+        check(Setup.PLUGIN, "Arguments", "threads");
+    }
+
     @Test
     void tenTimesTheRows_holdNoMoreEntries() throws Exception {
         check(Setup.PLUGIN, "Rows", Application.SLOW ? "10000000" : "50000", "-Xmx64m");

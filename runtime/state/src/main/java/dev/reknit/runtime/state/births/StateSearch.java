@@ -46,7 +46,7 @@ public final class StateSearch {
      *
      * @throws IllegalStateException if an object cannot be read
      */
-    public void removeReachable(Set<Object> roots) {
+    public void removeReachable(Set<? extends @Nullable Object> roots) {
         roots.forEach(this::add);
         for (Object next = pending.poll(); next != null && !sought.isEmpty(); next = pending.poll()) {
             oldValues.getOrDefault(next, List.of()).forEach(this::add);

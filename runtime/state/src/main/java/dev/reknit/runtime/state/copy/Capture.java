@@ -127,6 +127,12 @@ public final class Capture implements Codec.References {
         root(object);
     }
 
+    /** Adds a root of which only the objects that can be restored are copied. */
+    public void optionalRoot(Object object) {
+        referrerIsOptional = true;
+        enqueue(object, object.getClass(), layouts.of(object.getClass()));
+    }
+
     /** Adds an argument as a root. */
     public void root(@Nullable Object object, String name) {
         if (object != null) {

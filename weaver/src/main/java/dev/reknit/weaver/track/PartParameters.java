@@ -1,0 +1,58 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.check.state.StateTypes;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.Set;
+import java.util.stream.Stream;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the parameters of a class's checkpointed methods that may receive an object of its state. */
+final class PartParameters {
+    private final ClassModel type;
+    private final ClassIndex index;
+
+    /** The classes that the state declares, except those of the JDK; null until they are needed. */
+    private @Nullable Set<String> declared;
+
+    PartParameters(ClassModel type, ClassIndex index) {
+        this.type = type;
+        this.index = index;
+    }
+
+    /**
+     * Returns whether the state declares a type, one of its subtypes, or one of its supertypes. A type of the JDK must
+     * match exactly. Its collections never do, since most are the input of the call, and may be large.
+     */
+    boolean includes(Type parameter) {
+        String name = parameter.getInternalName();
+        if (!RawClassFile.isPlatform(name)) {
+            return declared().anyMatch(each -> is(name, each) || is(each, name));
+        }
+        return CapturableTypes.verdict(parameter.getClassName()).kind() == CapturableTypes.Kind.CAPTURED
+                && !is(name, "java/util/Collection")
+                && !is(name, "java/util/Map")
+                && declared()
+                        .flatMap(each -> index.find(each).stream())
+                        .flatMap(each -> index.withSuperclasses(each).stream())
+                        .flatMap(each -> each.fields().stream())
+                        .filter(State::has)
+                        .map(each -> (each.descriptor() + each.signature()).replace('<', ';'))
+                        .anyMatch(each -> each.contains(parameter.getDescriptor()));
+    }
+
+    private Stream<String> declared() {
+        if (declared == null) {
+            declared = StateTypes.of(type, index).declared();
+        }
+        return declared.stream();
+    }
+
+    private boolean is(String subtype, String supertype) {
+        return subtype.equals(supertype) || index.isSubtype(subtype, supertype).orElse(false);
+    }
+}
