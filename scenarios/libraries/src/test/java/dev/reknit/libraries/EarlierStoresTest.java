@@ -8,6 +8,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,19 @@ class EarlierStoresTest {
 
         assertThat(new Program(way, folder, "libraries", "dependency").run("Libraries", "3", "4", "exit"))
                 .containsExactly("checked 4");
+    }
+
+    /**
+     * The release ran the program {@code caches} with the argument 200, woven in each way. All commands are pending,
+     * and one has saved what its failed nested call left in transient fields.
+     */
+    @ParameterizedTest
+    @EnumSource
+    @SlowExcept(1)
+    void commandsThatUseTransientFields_replayAsTheyRan(Program.Way way) throws Exception {
+        unpack("a7a41f09-caches-" + way.name().toLowerCase(Locale.ROOT), folder);
+        Program program = new Program(way, folder, "caches");
+        assertThat(program.run("Caches", "300")).containsExactly("13 [cheapest 5, 213 true true]");
     }
 
     static void unpack(String release, Path folder) throws IOException {
