@@ -320,6 +320,26 @@ public class Carried {
         expect("repeated write", shared.stock, "{tea=3}");
     }
 
+    /** Writes an array of its state, and new ones before and after a nested call. */
+    static class Grid {
+        private int[] cells = {1, 2};
+
+        @Checkpointed
+        void spoil(int[] of) {
+            for (int i = 0; i < of.length; i++) of[i] = -1;
+            throw new Invalid();
+        }
+
+        @Checkpointed
+        void fail() {
+            int[] old = cells;
+            cells = Arrays.copyOf(cells, 3);
+            for (int i = 0; i < old.length; i++) cells[i] += old[i]++;
+            thrownBy(() -> spoil(cells));
+            throw new Invalid(Arrays.toString(cells));
+        }
+    }
+
     static Invalid thrownBy(Runnable call) {
         try {
             call.run();
@@ -362,6 +382,9 @@ public class Carried {
         thrownBy(() -> bank.fail(false));
         expect("nested calls on a new object", bank.account, "0 []");
         expect("the same, carried", thrownBy(() -> bank.fail(true)).details, "[2 [a, b]]");
+        Grid grid = new Grid();
+        expect("new array after a failed nested call", thrownBy(grid::fail).details, "[[2, 4, 0]]");
+        expect("array of the state", Arrays.toString(grid.cells), "[1, 2]");
         Names names = new Names();
         thrownBy(names::fail);
         expect("key object", names.counts.keySet().iterator().next() == "ann", true);

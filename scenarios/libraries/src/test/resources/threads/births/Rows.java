@@ -85,6 +85,17 @@ public class Rows {
         Plain.expect(name, Plain.logSize(), few);
     }
 
+    void parse(int row) {
+        String[] cells = (row + ", tea ").split(",");
+        int[] lengths = new int[cells.length];
+        for (int i = 0; i < cells.length; i++) {
+            cells[i] = cells[i].trim();
+            lengths[i] = Base64.getEncoder().encode(cells[i].getBytes()).length;
+        }
+        Arrays.sort(cells);
+        total.add(Arrays.stream(lengths).sum());
+    }
+
     void checkAll(int rows) {
         Rows other = new Rows();
         for (int i = 0; i < KINDS; i++) {
@@ -111,6 +122,7 @@ public class Rows {
             });
             local.add(row);
         });
+        check("temporary arrays", rows, this::parse);
         for (int i = 0; i < rows; i++) prices.add(new Price("tea", BigDecimal.valueOf(i)));
         check("records of values", rows, row -> total.add(prices.get(row).amount().intValue()));
     }
@@ -135,6 +147,7 @@ public class Rows {
         for (int row = 0; row < rows; row++) {
             write(create(row % KINDS), row);
             new Total().add(row);
+            parse(row);
             counts.merge(row % 64, 1, Integer::sum);
         }
         Plain.expect("import", Plain.logSize() < 10_000, true);

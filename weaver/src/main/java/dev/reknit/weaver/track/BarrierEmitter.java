@@ -245,6 +245,16 @@ final class BarrierEmitter {
         hasBarriers = true;
     }
 
+    /** Reports the array on top of the stack as new. This only spares entries, so it counts as no barrier. */
+    void afterArrayCreation() {
+        if (log >= 0) {
+            code.visitInsn(Opcodes.DUP);
+            code.visitVarInsn(Opcodes.ALOAD, log);
+            code.visitMethodInsn(
+                    Opcodes.INVOKESTATIC, Names.ARRAYS, "created", "(" + OBJECT + Names.LOG_DESCRIPTOR + ")V", false);
+        }
+    }
+
     /** Reports the untracked object on top of the stack as new. This only spares a copy, so it counts as no barrier. */
     void afterUntrackedCreation() {
         new TouchBarriers(code, log).created();

@@ -399,6 +399,24 @@ final class Barriers extends Operands {
             construction.recordNew();
         }
         super.visitTypeInsn(opcode, type);
+        if (opcode == Opcodes.ANEWARRAY && !type.equals(Names.OBJECT)) { // Most others hold variable arguments.
+            afterArrayCreation();
+        }
+    }
+
+    @Override
+    public void visitIntInsn(int opcode, int operand) {
+        super.visitIntInsn(opcode, operand);
+        if (opcode == Opcodes.NEWARRAY) {
+            afterArrayCreation();
+        }
+    }
+
+    /** A library's arrays are left to {@code LibraryParts}, which knows of all that it has written. */
+    private void afterArrayCreation() {
+        if (!openFields.index().weavesLibrary()) {
+            emit.afterArrayCreation();
+        }
     }
 
     @Override
@@ -441,6 +459,20 @@ final class Barriers extends Operands {
         if (reportsCreation) {
             emit.afterUntrackedCreation();
         }
+        if (returnsNewArray(owner, name, descriptor)) {
+            afterArrayCreation();
+        }
+    }
+
+    /** Returns whether a method of the JDK that cannot be overridden is specified to return a new array. */
+    private static boolean returnsNewArray(String owner, String name, String descriptor) {
+        return owner.startsWith("[")
+                ? name.equals("clone")
+                : descriptor.contains(")[")
+                        && (owner.equals("java/lang/String")
+                                || owner.equals("java/util/regex/Pattern")
+                                || owner.equals("java/util/Arrays")
+                                || owner.startsWith("java/util/Base64$"));
     }
 
     /** Returns whether a call is a {@code System.arraycopy} into an array that this method has not created. */

@@ -39,6 +39,13 @@ public final class ArrayLog {
 
     // ---- barriers
 
+    /** Called after woven code has created an array, or has received a new one from the JDK. */
+    public static void created(Object array, UndoLog log) {
+        if (!log.births.mayBeReplayed()) { // A stored hash includes the entries of new arrays.
+            log.arrays().created(array);
+        }
+    }
+
     /** Called before {@code array[index] = ...}, for any element type. */
     public static void write(@Nullable Object array, int index, UndoLog log) {
         if (array == null) {
@@ -49,7 +56,7 @@ public final class ArrayLog {
             return;
         }
         int length = Array.getLength(array);
-        if (index < 0 || index >= length) {
+        if (index < 0 || index >= length || log.arrays().skipsWrite(array)) {
             return;
         }
         save(array, index, log, log.arrays().beforeElementWrite(array, length, log.scopeEpoch()));
@@ -100,6 +107,10 @@ public final class ArrayLog {
     /** Called before a stream reads the array. It logs as {@link #all(Object, UndoLog)} does, since stored hashes include that entry. */
     public static void reading(@Nullable Object array, UndoLog log) {
         if (array == null || !array.getClass().isArray() || Array.getLength(array) == 0) {
+            return;
+        }
+        boolean holdsValues = array instanceof String[] || !(array instanceof Object[]);
+        if (holdsValues && log.arrays().skipsWrite(array)) {
             return;
         }
         if (!log.arrays().isSaved(array, log.scopeEpoch())) {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ public final class ArrayMarks {
     /** The approximate size of an element's entry, in bytes. */
     private static final int ENTRY_BYTES = 32;
 
+    /** The number of new arrays that are remembered; a power of two. An older one is logged like any other. */
+    private static final int MAX_NEW = 8;
+
     /** Higher than every epoch. */
     private static final long NOT_COPIED = Long.MAX_VALUE;
 
@@ -56,6 +60,15 @@ public final class ArrayMarks {
     private ThreadWrites.@Nullable OfArray lastWritten;
 
     private int entryCount;
+
+    /** The newest arrays that were created while the log's stamp was {@code newIn}. A rollback need not restore them. */
+    private final @Nullable Object[] newest = new Object[MAX_NEW];
+
+    private long newIn;
+    private int newCount;
+
+    /** Receives the writes to those arrays, so that they are not taken for writes to another; null until needed. */
+    private ThreadWrites.@Nullable OfArray unlogged;
 
     ArrayMarks(UndoLog log) {
         this.log = log;
@@ -105,6 +118,35 @@ public final class ArrayMarks {
         NOTHING,
         ELEMENT,
         WHOLE
+    }
+
+    // ---- new arrays
+
+    void created(Object array) {
+        if (newIn != log.epoch()) {
+            forgetNew();
+            newIn = log.epoch();
+        }
+        newest[newCount++ & (MAX_NEW - 1)] = array;
+    }
+
+    /** Returns whether a write needs no entry, because the innermost scope has just created the array. */
+    boolean skipsWrite(Object array) {
+        for (int i = 0; newIn == log.epoch() && i < MAX_NEW; i++) {
+            if (newest[i] == array) {
+                unlogged = unlogged != null ? unlogged : log.threads.newArray();
+                unlogged.writing(array, /* index= */ -1);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void forgetNew() {
+        if (newIn != 0) {
+            newIn = 0;
+            Arrays.fill(newest, null);
+        }
     }
 
     // ---- writes
@@ -168,6 +210,7 @@ public final class ArrayMarks {
 
     /** Disables the fast path for the next write, even if its array is saved. */
     void forgetLast() {
+        forgetNew(); // A journaled call may have stored them.
         lastCopied = null;
         if (lastWritten != null) {
             lastWritten = null;
