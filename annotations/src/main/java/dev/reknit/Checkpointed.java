@@ -16,8 +16,8 @@ import java.time.temporal.ChronoUnit;
  * void book(Order order) throws RejectedException { ... }
  * }</pre>
  *
- * <p>The state is everything reachable through the object's fields, except fields that are {@code transient},
- * {@code static} or {@link Ephemeral}. Objects are restored in place, so references held elsewhere stay valid. Woven
+ * <p>The state is everything reachable through the object's fields, except fields that are {@code static} or
+ * {@link Ephemeral}. A {@code transient} field is rolled back unless it holds a service, but is not saved. Objects are restored in place, so references held elsewhere stay valid. Woven
  * classes, and the JDK collections that they create, record their changes in an undo log, so the cost of a call depends
  * on its changes and not on the size of the state. Immutable values are shared. Anything else is copied when the call
  * starts or first accesses it. A field that cannot be captured, such as a thread, stream or iterator, fails the build.
@@ -73,7 +73,7 @@ public @interface Checkpointed {
 
     /**
      * Whether untracked arguments, and the objects reachable from them, are copied and rolled back too. Tracked objects
-     * are always rolled back.
+     * are always rolled back, and so is a part of the state whose class the state declares.
      */
     boolean arguments() default false;
 

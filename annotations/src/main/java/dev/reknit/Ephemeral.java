@@ -7,9 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A field that is not part of the object's state, as {@code transient} is for serialization: {@link
- * Checkpointed} neither captures nor restores it. For loggers, connections, listeners and metrics. Declare a cache
- * {@code transient} instead, so that a shared store resets it after a rollback, or reports that it cannot.
+ * A field that is not part of the object's state: it is neither rolled back nor saved. For services, connections,
+ * listeners and statistics. Declare a cache {@code transient} instead, so that it follows each rollback.
  *
  * <p>On a {@code transient} field, it declares that a recovery may leave the field unset, so that neither the build nor
  * verification reports that.

@@ -2,17 +2,14 @@ package dev.reknit.agent;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.internal.SetupException;
-import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.LibraryStamp;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
 import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
@@ -219,23 +216,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             SetupException.tolerateIn(weaving.report().className());
         }
         outcome.woven(loader, weaving.report());
-        if (options.isState(name)
-                && hasTransientState(appLoader.index().whole(weaving.classFile()))
-                && Origin.in(loader, name).isJar()) {
-            outcome.warn(
-                    loader,
-                    name,
-                    WeaveCode.LIBRARY_WOVEN_AS_STATE,
-                    "the option state selects it, so its transient fields are not rolled back, and a library may"
-                            + " keep its data there; if its jar is a library, remove it from state, and select it with"
-                            + " the option library unless it is in durable state");
-        }
         return weaving.classFile();
-    }
-
-    private static boolean hasTransientState(ClassModel woven) {
-        return Application.isWovenAsState(woven)
-                && woven.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT);
     }
 
     /**

@@ -203,13 +203,13 @@ public class Carried {
     static void fillAndHandOver() {
         ByElement deep = new ByElement();
         thrownBy(deep::fail);
-        expect("index deep in the state", deep.all.get(0).index.of("ann", null), "[old]");
+        expect("index deep in the state", deep.all.get(0).index.of("ann", null), "[]");
         ByInterface hidden = new ByInterface();
         thrownBy(hidden::fail);
-        expect("index behind an interface", hidden.index.of("ann", null), "[old]");
+        expect("index behind an interface", hidden.index.of("ann", null), "[]");
         Index index = new Index();
         thrownBy(() -> new Filler().byParameter(index));
-        expect("index as an argument", index.of("ann", null), "[old]");
+        expect("index as an argument", index.of("ann", null), "[]");
     }
 
     static class Account extends Result {
@@ -232,10 +232,8 @@ public class Carried {
         }
     }
 
-    /** Shares its local collections with a task. They are logged because of the cache. */
+    /** Shares its local collections with a task. */
     static class Parallel {
-        transient Map<String, String> cache;
-
         @Checkpointed
         void fail() {
             Map<String, Integer> counts = new ConcurrentHashMap<>();

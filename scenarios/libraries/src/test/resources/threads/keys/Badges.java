@@ -4,7 +4,7 @@ import dev.reknit.*;
 import java.util.*;
 import org.library.Declined;
 
-/** A call changes keys by fields that no rollback restores, and fails before it can fill their set again. */
+/** A call changes keys by transient and ephemeral fields, and fails before it can fill their set again. */
 public class Badges {
     private final Set<Badge> badges;
 

@@ -29,16 +29,14 @@ record TrackingFindings(
         @Nullable TrackedNest nest) {
 
     /**
-     * Returns the problems with classes in a checkpointed object's state that are unwoven, or were woven before the
+     * Returns the problems with classes in a durable object's state that are unwoven, or were woven before the
      * weaver knew that they belong to this state.
      */
     List<Problem> problemsOfStateClasses(byte[] classFile, NestPlans plans) {
-        if (plan.durable() == null && nest == null) {
+        if (plan.durable() == null) {
             return List.of();
         }
-        List<TrackingDecisions.Failure> failures = plan.durable() == null
-                ? tracking.unwovenPartWarnings(plan.type(), classFile, plans)
-                : tracking.outdatedPartProblems(plan.type(), classFile, nest, plans, plan.logsEffects());
+        List<TrackingDecisions.Failure> failures = tracking.outdatedPartProblems(plan.type(), classFile, nest, plans, plan.logsEffects());
         return failures.stream().map(this::asProblem).toList();
     }
 
@@ -102,7 +100,6 @@ record TrackingFindings(
         boolean isDurable = plan.durable() != null;
         // An owner has checkpointed state itself, whereas other tracked classes are only parts of such state.
         boolean isOwner = isDurable || plan.methods().stream().anyMatch(MethodPlan::hasState);
-        boolean isOnlyRolledBack = !isDurable && plan.methods().stream().noneMatch(MethodPlan::isAtomic);
-        return tracking.roles(plan.type(), isOwner, isOnlyRolledBack);
+        return tracking.roles(plan.type(), isOwner);
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.combined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Atomic;
+import dev.reknit.Ephemeral;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
@@ -18,7 +19,9 @@ import org.junit.jupiter.api.Test;
 /** While a database is down, each reservation of a connection waits for the timeout of its pool. */
 class AlternateConnectionsTest {
     static class Orders {
-        private final transient Set<Site> users = new ConcurrentSkipListSet<>(Comparator.comparing(Site::member));
+        @Ephemeral
+        private final Set<Site> users = new ConcurrentSkipListSet<>(Comparator.comparing(Site::member));
+
         private int queued;
 
         @Atomic

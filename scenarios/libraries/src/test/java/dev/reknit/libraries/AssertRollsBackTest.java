@@ -174,10 +174,8 @@ class AssertRollsBackTest {
                         "policies: passes",
                         "in a stage: passes",
                         "argument: passes",
-                        "transient size: Bag.fill() is not rolled back: Bag.size() is 1 after the rollback, but was 0"
-                                + " before the call",
-                        "transient data: Votes.vote() is not rolled back: Votes.tally.count is 1 after the rollback,"
-                                + " but was 0 before the call",
+                        "transient size: passes",
+                        "transient data: passes",
                         "unwoven: No checkpointed call ran on this thread",
                         "other thread: No checkpointed call ran on this thread",
                         "query: No checkpointed call changed its state, so there was nothing to roll back",
@@ -199,7 +197,7 @@ class AssertRollsBackTest {
     }
 
     @Test
-    void mapsThatTheOptionStateCorrupts_areFound() throws Exception {
+    void mapsThatTheOptionStateSelects_pass() throws Exception {
         // These classes only add their packages to the agent's option.
         Project project = new Project(Way.AGENT, folder)
                 .unverified()
@@ -209,13 +207,7 @@ class AssertRollsBackTest {
                         "package org.eclipse.collections; class Eclipse {}",
                         "package com.google.common.collect; class Guava {}");
 
-        List<String> output = project.module(MAPS).run("com.acme.Main");
-
-        assertThat(output).hasSize(3);
-        assertThat(output.get(0)).contains("is not rolled back: Tags.map is an object that throws");
-        assertThat(output.get(1)).contains("is not rolled back: Names.map is a collection of size 1");
-        assertThat(output.get(2))
-                .as("its data is in a superclass that stays unwoven")
-                .endsWith("passes");
+        assertThat(project.module(MAPS).run("com.acme.Main"))
+                .containsExactly("eclipse: passes", "bimap: passes", "multimap: passes");
     }
 }

@@ -66,6 +66,8 @@ class EarlierStoresTest {
         unpack("a7a41f09-caches-" + way.name().toLowerCase(Locale.ROOT), folder);
         Program program = new Program(way, folder, "caches");
         assertThat(program.run("Caches", "300")).containsExactly("13 [cheapest 5, 213 true true]");
+        assertThat(program.run("Caches", "300"))
+                .containsExactly("26 [cheapest 5, 213 true true, cheapest 5, 26 false false]");
     }
 
     static void unpack(String release, Path folder) throws IOException {

@@ -495,7 +495,7 @@ class ModulesTest {
     @ParameterizedTest
     @EnumSource
     @SlowExcept(1)
-    void transientFieldsThatRollbackRestores_areReportedUntilTheModuleIsState(Way way) throws Exception {
+    void transientFields_areRolledBack_whetherOrNotTheModuleIsState(Way way) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private transient boolean paid;");
         String till = """
                 package org.tills;
@@ -508,31 +508,10 @@ class ModulesTest {
                     }
                 }""";
 
-        Project unwoven = new Project(way, folder).module(order).module(till);
-        assertThat(unwoven.run("org.tills.Till")).containsExactly("false [1 of 1]");
-        assertThat(way == BUILD ? unwoven.problems() : unwoven.log().lines().toList())
-                .filteredOn(each -> each.contains("WARN"))
-                .singleElement()
-                .asString()
-                .contains(
-                        "transient fields are state (paid)",
-                        way == BUILD ? "state = true" : "state=com.acme.domain.Order");
-        Project advised = new Project(way, folder).module(true, order).module(till);
-        assertThat(advised.run("org.tills.Till")).containsExactly("true [1 of 1]");
-        if (way != AGENT) {
-            assertThat(advised.problems() + advised.log()).doesNotContain("WARN");
-        } else {
-            // The agent cannot tell the jar of a module from that of a library.
-            assertThat(advised.log().lines())
-                    .filteredOn(each -> each.contains("WARN"))
-                    .singleElement()
-                    .asString()
-                    .contains("LIBRARY_WOVEN_AS_STATE");
-            assertThat(unwoven.log()).contains("exclude=com.acme.domain.Order");
-            assertThat(unwoven.options("-Dreknit.agent.exclude=com.acme.domain.Order")
-                            .run("org.tills.Till"))
-                    .containsExactly("false [1 of 1]");
-            assertThat(unwoven.log()).doesNotContain("WARN");
+        for (boolean isState : List.of(false, true)) {
+            Project project = new Project(way, folder).module(isState, order).module(till);
+            assertThat(project.run("org.tills.Till")).containsExactly("false [1 of 1]");
+            assertThat(project.problems() + project.log()).doesNotContain("WARN");
         }
     }
 

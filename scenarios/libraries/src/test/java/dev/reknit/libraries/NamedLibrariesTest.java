@@ -60,7 +60,7 @@ class NamedLibrariesTest {
                 public String toString() { return text + (parent == null ? "^" : "") + children; }
             }""";
 
-    /** Default serialization omits the link, so a copy does too. */
+    /** Default serialization omits the link. */
     private static final String LINKED = """
             public class Linked implements Serializable {
                 private final List<Linked> children = new ArrayList<>();
@@ -245,7 +245,7 @@ class NamedLibrariesTest {
                         "element [[[a]/1/1]]",
                         "ephemeral [[a]/1/1, [a, b, c]/3/3]",
                         "array [[z, b, c]/3/3]",
-                        "transient [[a, b]/2/2]",
+                        "transient [[a]/1/1]",
                         "static [[a, b]/2/2]",
                         "service [[b]/1/1]",
                         "factory [{}, {k=v}]",
@@ -265,12 +265,10 @@ class NamedLibrariesTest {
     }
 
     @Test
-    void transientLinkThatACopyOmits_isFoundByTheTestkit_andRolledBackIfTheLibraryIsWoven() throws Exception {
+    void transientLinkThatSerializationOmits_isRolledBack() throws Exception {
         LibraryProject project = project(LINKS);
 
-        assertThat(String.join("\n", project.run(Way.COPIED)))
-                .contains("Main.root.children[0].parent is null", "weave that library")
-                .endsWith("false");
+        assertThat(project.run(Way.COPIED)).containsExactly("true");
         assertThat(project.run(Way.BUILD)).containsExactly("true");
     }
 
@@ -342,17 +340,6 @@ class NamedLibrariesTest {
 
         project.application(LARGE.replace("TYPE", "ArrayList<String>")).run(Way.COPIED);
         assertThat(project.log()).contains("STATE_COPIED", "new ArrayList<>(given)");
-    }
-
-    @Test
-    void agentsOptionState_warnsOfTheTransientFieldsOfAJar() throws Exception {
-        LibraryProject project = project(LARGE.replace("TYPE", "Bag"));
-
-        project.runByAgent("state=org.parts");
-
-        assertThat(project.log())
-                .containsOnlyOnce("LIBRARY_WOVEN_AS_STATE")
-                .contains("org.parts.Bag", "option library");
     }
 
     @ParameterizedTest

@@ -96,7 +96,7 @@ class PackageRuleTest {
     }
 
     @Test
-    void transientFieldOfAnotherModule_isNotRolledBack_ifNothingIsDurable() throws Exception {
+    void transientFieldOfAnotherModule_isRolledBack() throws Exception {
         Project project = new Project(Way.BUILD, folder).module(USER).module("""
             package com.acme.app;
             public class Site {
@@ -110,7 +110,7 @@ class PackageRuleTest {
             """);
 
         assertThat(project.problems()).isEmpty();
-        assertThat(project.report()).contains("not state: com.acme.domain.User.password");
-        assertThat(project.run(MAIN)).containsExactly("0 secret");
+        assertThat(project.report()).contains("state: com.acme.domain.User.password");
+        assertThat(project.run(MAIN)).containsExactly("0 null");
     }
 }

@@ -1,7 +1,6 @@
 package dev.reknit.weaver.project;
 
 import dev.reknit.runtime.state.CapturableTypes;
-import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -135,7 +134,7 @@ final class ReflectedClasses {
                 inspectPackage(level.packagePrefix()); // It has the views, nodes and serialized forms of the class.
             }
             for (FieldModel each : level.fields()) {
-                if (each.role().isRolledBack() || (isLibrary && each.role() == FieldRole.TRANSIENT)) {
+                if (each.role().isRolledBack()) {
                     typesIn(each.descriptor(), each.signature()).forEach(pending::add);
                 }
             }

@@ -1,6 +1,5 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -127,7 +126,8 @@ final class Accesses {
     private boolean isPackageOrProtectedState(MemberReference declared) {
         return index.find(declared.owner())
                 .map(type -> field(type, declared))
-                .filter(field -> FieldChoice.isPackagePrivateOrProtected(field) && State.has(field))
+                .filter(field -> FieldChoice.isPackagePrivateOrProtected(field)
+                        && field.role().isRolledBack())
                 .isPresent();
     }
 

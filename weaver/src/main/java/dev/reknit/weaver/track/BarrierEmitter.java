@@ -12,8 +12,8 @@ import net.bytebuddy.jar.asm.Type;
  * No barrier contains a branch, so none needs a stack map frame.
  */
 final class BarrierEmitter {
-    /** The additional operand stack slots that a barrier needs: for three operands and the undo log. */
-    static final int EXTRA_STACK = 4;
+    /** The additional operand stack slots that a barrier needs: for five of operands, and the undo log. */
+    static final int EXTRA_STACK = 6;
 
     private static final String OBJECT = "Ljava/lang/Object;";
 
@@ -151,11 +151,20 @@ final class BarrierEmitter {
         hasBarriers = true;
     }
 
-    /** Has the objects that the call creates from now on logged, because a transient field may keep them. */
-    void usingTransients() {
-        if (!isOfLibrary) { // An unwoven library would not affect the application's objects either.
-            call(Names.BIRTHS, "usingTransients", "");
-        }
+    /** Logs the old value of a transient field. */
+    void beforeTransientWrite(String owner, String name, String descriptor) {
+        copyTargetToTop(code, Type.getType(descriptor).getSize());
+        code.visitInsn(Opcodes.DUP);
+        String logged = Members.getAsLogged(code, owner, name, descriptor);
+        code.visitLdcInsn(Type.getObjectType(owner));
+        code.visitLdcInsn(name);
+        call(Names.TRANSIENT_LOG, "write", OBJECT + logged + "Ljava/lang/Class;Ljava/lang/String;");
+    }
+
+    /** Like {@link #afterUnloggedRead}, for a transient field. */
+    void afterTransientRead() {
+        code.visitInsn(Opcodes.DUP_X1);
+        call(Names.TRANSIENT_LOG, "read", OBJECT + OBJECT);
     }
 
     // ---- arrays
@@ -262,11 +271,11 @@ final class BarrierEmitter {
 
     /**
      * Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. The
-     * barriers of a library always take it.
+     * barriers of a library, and those for transient fields, always take it.
      */
     private void call(String owner, String name, String parameters) {
         String target = isOfLibrary && owner.equals(Names.ARRAYS) ? Names.LIBRARY_LOG : owner;
-        boolean passesLog = log >= 0 || target.equals(Names.LIBRARY_LOG);
+        boolean passesLog = log >= 0 || target.equals(Names.LIBRARY_LOG) || target.equals(Names.TRANSIENT_LOG);
         if (log >= 0) {
             code.visitVarInsn(Opcodes.ALOAD, log);
         } else if (passesLog) {

@@ -118,9 +118,6 @@ final class Barriers extends Operands {
         if (omitsUses) {
             emit.uses.unreported();
         }
-        if (body.log() >= 0 && openFields.hasCache()) {
-            emit.usingTransients();
-        }
         if (!body.isLambda() && !body.checkpointed()) {
             return;
         }
@@ -198,12 +195,6 @@ final class Barriers extends Operands {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        if (!body.isConstructor()
-                && (opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD)
-                && touchRules.reportsUses()
-                && openFields.isCache(owner, name)) {
-            emit.usingTransients();
-        }
         switch (opcode) {
             case Opcodes.GETFIELD -> readField(owner, name, descriptor);
             case Opcodes.PUTFIELD -> {
@@ -236,9 +227,18 @@ final class Barriers extends Operands {
             emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterLoggedRead();
+        } else if (isTransient(owner, name, operand(0))
+                && FieldChoice.forTypeQueries(openFields.index()).isTrackingUncertain(descriptor)) {
+            emit.beforeUnloggedRead();
+            super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
+            emit.afterTransientRead();
         } else {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
         }
+    }
+
+    private boolean isTransient(String owner, String name, Kind holder) {
+        return touchRules.reportsUses() && isReportable(holder) && openFields.isTransient(owner, name);
     }
 
     /** Returns whether a field is logged, but only the runtime can tell whether its value is tracked. */
@@ -269,6 +269,8 @@ final class Barriers extends Operands {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         if (declaring != null) {
             beforeLoggedWrite(declaring, owner, declaring.loggedField(name, descriptor), valueSlots);
+        } else if (isTransient(owner, name, operand(valueSlots))) {
+            emit.beforeTransientWrite(owner, name, descriptor);
         } else if (openFields.mayChangeUnlogged(Opcodes.PUTFIELD, owner, name, descriptor)) {
             if (isReportable(operand(valueSlots))) {
                 emit.beforeUnloggedWrite(valueSlots);
@@ -436,11 +438,6 @@ final class Barriers extends Operands {
         // A new untracked object is reported after the call, but only the stack before the call shows that it is new.
         boolean reportsCreation = touchRules.isEnabled() && createsUntracked(owner, name, argumentSlots);
         followsNewCollector = returnsNewCollector(owner, name);
-        if (!body.isConstructor()
-                && touchRules.reportsUses()
-                && (owner.equals("java/lang/ThreadLocal") || owner.startsWith("com/google/common/cache/"))) {
-            emit.usingTransients(); // Like a transient field, these keep their values through a rollback.
-        }
         UseRule use = touchRules.useOf(opcode, owner, name, descriptor);
         // A bridge stays one call: CGLIB would take the call of its scoped copy for the bridge's target.
         boolean isBridge = (body.access() & Opcodes.ACC_BRIDGE) != 0;

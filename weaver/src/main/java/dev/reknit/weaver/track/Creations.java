@@ -7,6 +7,7 @@ import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the creation of a JDK collection with the creation of its tracked counterpart, called its twin. Classes that
@@ -64,7 +65,8 @@ final class Creations extends MethodVisitor {
     /** Whether the last instruction was a {@code new}. */
     private boolean isAfterNew;
 
-    private boolean isOfLibrary;
+    /** The class whose method {@code created} marks each collection; null if they are not marked. */
+    private @Nullable String marker;
 
     /**
      * Creates the visitor.
@@ -78,9 +80,9 @@ final class Creations extends MethodVisitor {
         this.construction = new Construction(isConstructor);
     }
 
-    /** Has the collections marked as a library's. Those of method references cannot be marked, and stay plain. */
-    Creations ofLibrary(boolean is) {
-        isOfLibrary = is;
+    /** Has a class of the runtime mark the collections. Those of method references cannot be marked, and stay plain. */
+    Creations markedBy(@Nullable String type) {
+        marker = type;
         return this;
     }
 
@@ -156,7 +158,7 @@ final class Creations extends MethodVisitor {
         isAfterNew = false;
         if (opcode == Opcodes.INVOKESTATIC && FACTORIES.contains(owner + "." + name)) {
             super.visitMethodInsn(opcode, NEW_COLLECTIONS, name, descriptor, false);
-            markIfOfLibrary();
+            mark(mv, marker);
             return;
         }
         // A constructor call for a created object, as opposed to super(...) or this(...).
@@ -169,27 +171,28 @@ final class Creations extends MethodVisitor {
             super.visitMethodInsn(Opcodes.INVOKESTATIC, NEW_COLLECTIONS, "fitting", "(" + type + ")" + type, false);
         }
         if (owner.equals(NEW_COLLECTIONS) || (REPLACED.contains(owner) && (isOnStack || name.equals("clone")))) {
-            markIfOfLibrary();
+            mark(mv, marker);
         }
     }
 
-    private void markIfOfLibrary() {
-        if (isOfLibrary) {
-            super.visitInsn(Opcodes.DUP);
-            super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LIBRARY_LOG, "created", "(Ljava/lang/Object;)V", false);
+    /** Passes the collection on top of the stack to a marker. */
+    static void mark(MethodVisitor code, @Nullable String marker) {
+        if (marker != null) {
+            code.visitInsn(Opcodes.DUP);
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, marker, "created", "(Ljava/lang/Object;)V", false);
         }
     }
 
     @Override
     public void visitMaxs(int maxStack, int maxLocals) {
-        super.visitMaxs(isOfLibrary ? maxStack + 1 : maxStack, maxLocals);
+        super.visitMaxs(marker == null ? maxStack : maxStack + 1, maxLocals);
     }
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         isAfterNew = false;
         Object[] replaced = arguments.clone();
-        for (int i = 0; i < replaced.length && !isOfLibrary; i++) {
+        for (int i = 0; i < replaced.length && marker == null; i++) {
             if (replaced[i] instanceof Handle handle) {
                 replaced[i] = replaced(handle);
             }

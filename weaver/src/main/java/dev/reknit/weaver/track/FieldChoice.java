@@ -65,6 +65,13 @@ record FieldChoice(
                 .toList();
     }
 
+    /** Returns the transient fields of a class that are copied. Those of a library's resource are not rolled back. */
+    List<FieldModel> copiedTransients(ClassModel type) {
+        return type.fields().stream()
+                .filter(each -> State.isTransient(each) && !index.weavesLibrary() && !isLogged(type, each))
+                .toList();
+    }
+
     private boolean isLogged(ClassModel type, FieldModel field) {
         if (field.isFinal()) {
             return needsNoCopy(field.descriptor()) || hasOnlyWovenUsers(type, field);
@@ -96,7 +103,11 @@ record FieldChoice(
      * arrays, which never are.
      */
     boolean isTrackingUncertain(FieldModel field) {
-        return !field.descriptor().startsWith("[") && !needsNoCopy(field.descriptor());
+        return isTrackingUncertain(field.descriptor());
+    }
+
+    boolean isTrackingUncertain(String descriptor) {
+        return !descriptor.startsWith("[") && !needsNoCopy(descriptor);
     }
 
     /** Returns whether a field may refer, directly or indirectly, to an object that cannot report its changes. */

@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import net.bytebuddy.jar.asm.ClassVisitor;
@@ -51,9 +52,11 @@ final class Members {
         addField(HIDDEN_FIELD, Names.STAMP, "J", null);
         addField(HIDDEN_FIELD | Opcodes.ACC_VOLATILE, Names.LOCK, Names.INSTANCE_LOCK_DESCRIPTOR, null);
         int constant = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
+        List<FieldModel> copied = new ArrayList<>(tracked.copied());
+        copied.addAll(tracked.copiedTransients());
         // These constants list the fields that are copied instead of logged, and the logged fields that are
         // package-private or protected ("near").
-        addField(constant, Marks.COPIED, "Ljava/lang/String;", names(tracked.copied()));
+        addField(constant, Marks.COPIED, "Ljava/lang/String;", names(copied));
         if (!tracked.fieldsOpenToOtherNests().isEmpty()) {
             addField(constant, Marks.NEAR, "Ljava/lang/String;", names(tracked.fieldsOpenToOtherNests()));
         }
@@ -300,9 +303,14 @@ final class Members {
 
     /** Loads a field as a reference or a {@code long}, and returns the descriptor of that type. */
     private String loadAsLogged(MethodVisitor code, FieldModel field) {
-        Type of = Type.getType(field.descriptor());
         code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitFieldInsn(Opcodes.GETFIELD, owner, field.name(), field.descriptor());
+        return getAsLogged(code, owner, field.name(), field.descriptor());
+    }
+
+    /** Like {@link #loadAsLogged}, for a field of the object on top of the stack. */
+    static String getAsLogged(MethodVisitor code, String owner, String name, String descriptor) {
+        Type of = Type.getType(descriptor);
+        code.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
         switch (of.getSort()) {
             case Type.ARRAY, Type.OBJECT, Type.LONG -> {}
             case Type.DOUBLE -> callStatic(code, "java/lang/Double", "doubleToRawLongBits", "(D)J");

@@ -15,6 +15,7 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.OpenFieldLog;
 import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.Tracked;
+import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.collections.IterationOrder;
@@ -30,6 +31,7 @@ final class Names {
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
     static final String ARGUMENT_PARTS = Type.getInternalName(ArgumentParts.class);
+    static final String TRANSIENT_LOG = Type.getInternalName(TransientLog.class);
     static final String BIRTHS = Type.getInternalName(Births.class);
     static final String LIBRARY_LOG = Type.getInternalName(LibraryLog.class);
     static final String USE_LOG = Type.getInternalName(UseLog.class);

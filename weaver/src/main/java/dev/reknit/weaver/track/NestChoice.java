@@ -120,7 +120,7 @@ final class NestChoice {
                 .filter(each -> fields.mayReachUntracked(type, each))
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
-        return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, reachingUntracked);
+        return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, reachingUntracked, fields.copiedTransients(type));
     }
 
     /**

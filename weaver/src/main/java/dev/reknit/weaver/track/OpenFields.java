@@ -1,6 +1,5 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -57,25 +56,11 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
                 && field(owner, name).filter(State::has).isPresent();
     }
 
-    /** Returns whether a field may keep a mutable object that was derived from the state, as a transient index does. */
-    boolean isCache(String owner, String name) {
+    /** Returns whether a field is transient, and its accesses get the barriers for that. A library's are state. */
+    boolean isTransient(String owner, String name) {
         return !RawClassFile.isPlatform(owner)
-                && field(owner, name).filter(this::isCache).isPresent();
-    }
-
-    /** Returns whether this is a class of the state that declares such a field. */
-    boolean hasCache() {
-        for (FieldModel each : type.fields()) {
-            if (isCache(each)) {
-                return nest.hasMark(type.name());
-            }
-        }
-        return false;
-    }
-
-    private boolean isCache(FieldModel field) {
-        return field.role() == FieldRole.TRANSIENT
-                && !FieldChoice.forTypeQueries(index).needsNoCopy(field.descriptor());
+                && !index.weavesLibrary()
+                && field(owner, name).filter(State::isTransient).isPresent();
     }
 
     private Optional<FieldModel> field(String owner, String name) {

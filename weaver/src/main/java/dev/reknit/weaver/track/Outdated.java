@@ -3,9 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
-import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.Problem.Severity;
-import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -85,35 +83,6 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
             found.addAll(mutablePartsOfOtherModules(exposed));
         }
         return found;
-    }
-
-    /**
-     * Checks a class that is not durable, and warns of unwoven parts whose transient fields a rollback restores.
-     *
-     * @param isAtomic whether the class has an atomic method
-     */
-    List<Failure> ofRolledBackClass(boolean isAtomic) {
-        List<Failure> found = new ArrayList<>();
-        for (String each : StateTypes.of(type, index).exposed()) {
-            ClassModel part = index.find(each).orElse(null);
-            if (part == null) {
-                continue;
-            }
-            List<String> transients = UnwovenClasses.savedTransients(part, index);
-            if (transients.isEmpty() || isDependency(part)) {
-                continue;
-            }
-            // Outside of atomic calls, the runtime skips the transient fields of classes in the application's packages.
-            boolean areTransientsSkipped = !isAtomic && sharesPackagePrefix(part);
-            if (!areTransientsSkipped && isLibrary.test(each)) {
-                found.add(transientsAreState(Severity.WARNING, part, transients));
-            }
-        }
-        return found;
-    }
-
-    private boolean sharesPackagePrefix(ClassModel part) {
-        return PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName());
     }
 
     /** The transient fields of a dependency get no warning, since the user can neither edit nor weave its classes. */

@@ -2,6 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.weaver.check.Problem.Severity;
+import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -103,7 +104,8 @@ final class OutsideFieldAccess {
             return false;
         }
         for (String each : outsideAccessors(type.name(), field, nestMembers)) {
-            if (decisions.isWovenOrSkipped(each) || !isWeavable(each, plans)) {
+            // No class is woven only because it uses a transient field.
+            if (State.isTransient(field) || decisions.isWovenOrSkipped(each) || !isWeavable(each, plans)) {
                 return false;
             }
         }

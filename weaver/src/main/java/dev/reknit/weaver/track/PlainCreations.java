@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the collections that are created for fields outside the state, as in {@code @Ephemeral List<String> log = new
- * ArrayList<>()}. Such a collection stays a plain JDK collection, so a rollback does not undo its changes. The same
- * scan finds the calls of {@code newKeySet} that {@link KeySets} must rewrite.
+ * ArrayList<>()}. Such a collection stays a plain JDK collection, so a rollback does not undo its changes. One for a
+ * transient field is tracked, and marked as unsaved. The same scan finds the calls of {@code newKeySet} that {@link KeySets} must rewrite.
  *
  * <p>{@link #in} scans a class, and identifies each {@code new} by its sequence number in the method. When the method
  * is rewritten, the visitor from {@link #around} counts in the same way.
@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class PlainCreations extends ClassVisitor {
     private final ClassModel type;
     private final TrackedNest nest;
+    private final OpenFields fields;
+
+    /** The numbers of the creations for transient fields, by method name and descriptor. */
+    private final Map<String, BitSet> transientCreations = new HashMap<>();
     /** The numbers of the creations that stay plain, by method name and descriptor. */
     private final Map<String, BitSet> plainCreations = new HashMap<>();
 
@@ -37,15 +41,16 @@ final class PlainCreations extends ClassVisitor {
      */
     private final Map<String, BitSet> keySets = new HashMap<>();
 
-    private PlainCreations(ClassModel type, TrackedNest nest) {
+    private PlainCreations(OpenFields fields) {
         super(OpenedClassReader.ASM_API);
-        this.type = type;
-        this.nest = nest;
+        this.type = fields.type();
+        this.nest = fields.nest();
+        this.fields = fields;
     }
 
     /** Scans the code of a class. */
-    static PlainCreations in(ClassReader classFile, ClassModel type, TrackedNest nest) {
-        PlainCreations visitor = new PlainCreations(type, nest);
+    static PlainCreations in(ClassReader classFile, OpenFields fields) {
+        PlainCreations visitor = new PlainCreations(fields);
         classFile.accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         return visitor;
     }
@@ -60,11 +65,15 @@ final class PlainCreations extends ClassVisitor {
     MethodVisitor around(MethodVisitor replacing, MethodVisitor next, String method, String descriptor) {
         BitSet plain = plainCreations.get(method + descriptor);
         BitSet tracked = keySets.get(method + descriptor);
-        MethodVisitor code = plain == null ? replacing : new Bypass(replacing, next, plain);
+        BitSet marked = transientCreations.get(method + descriptor);
+        MethodVisitor code = plain == null && marked == null
+                ? replacing
+                : new Bypass(
+                        replacing, next, plain == null ? new BitSet() : plain, marked == null ? new BitSet() : marked);
         return tracked == null ? code : new KeySets(code, tracked);
     }
 
-    /** Returns whether a field of this class or of a tracked nestmate is known not to be state. */
+    /** Returns whether a field of this class or of a tracked nestmate is known not to be saved. */
     boolean isNoState(String owner, String field) {
         if (owner.equals(type.name())) {
             return type.field(field).filter(each -> !State.has(each)).isPresent();
@@ -171,7 +180,7 @@ final class PlainCreations extends ClassVisitor {
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             if (justConstructed >= 0 && opcode == Opcodes.PUTFIELD && isNoState(owner, name)) {
-                plainCreations
+                (fields.isTransient(owner, name) ? transientCreations : plainCreations)
                         .computeIfAbsent(methodKey, unknown -> new BitSet())
                         .set(justConstructed);
             }
@@ -221,11 +230,13 @@ final class PlainCreations extends ClassVisitor {
         private final MethodVisitor afterReplacing;
 
         private final BitSet plain;
+        private final BitSet marked;
 
-        Bypass(MethodVisitor replacing, MethodVisitor afterReplacing, BitSet plain) {
+        Bypass(MethodVisitor replacing, MethodVisitor afterReplacing, BitSet plain, BitSet marked) {
             super(replacing);
             this.afterReplacing = afterReplacing;
             this.plain = plain;
+            this.marked = marked;
         }
 
         @Override
@@ -240,6 +251,9 @@ final class PlainCreations extends ClassVisitor {
             int creation = name.equals("<init>") ? completeCreation() : -1;
             boolean bypasses = creation >= 0 && plain.get(creation);
             (bypasses ? afterReplacing : mv).visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+            if (creation >= 0 && marked.get(creation) && Creations.REPLACED.contains(owner)) {
+                Creations.mark(afterReplacing, Names.TRANSIENT_LOG); // The constructor call has freed a slot.
+            }
         }
     }
 }

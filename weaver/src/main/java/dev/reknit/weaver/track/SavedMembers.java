@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -64,13 +64,13 @@ final class SavedMembers {
      *     its field instead of by value
      * @param creations makes code create tracked collections
      */
-    void write(Set<String> namedFields, UnaryOperator<MethodVisitor> creations) {
+    void write(Set<String> namedFields, Function<MethodVisitor, Creations> creations) {
         writeShape();
         listGeneratedFinals();
         writeInitializers(namedFields, creations);
         writeFlags();
         if (saved.hasRecoveryConstructor()) {
-            writeConstructor();
+            writeConstructor(creations);
         }
         writeSave(Names.SAVE_FINAL, /* finals= */ true);
         writeSave(Names.SAVE, /* finals= */ false);
@@ -132,7 +132,7 @@ final class SavedMembers {
     }
 
     /** Generates the constructor for recovery, which reads the final fields and initializes the transient ones. */
-    private void writeConstructor() {
+    private void writeConstructor(Function<MethodVisitor, Creations> creations) {
         MethodVisitor code = beginMethod(CALLED_BY_SUBCLASSES, "<init>", TAKES_READER);
         if (saved.chained()) {
             callSuper(code, "<init>", TAKES_READER);
@@ -143,7 +143,7 @@ final class SavedMembers {
         readFields(code, /* finals= */ true);
         int stack = STACK;
         for (Initializer each : TransientInitializers.of(type, index).values()) {
-            each.write(code);
+            each.write(creations.apply(code).markedBy(Names.TRANSIENT_LOG));
             stack = Math.max(stack, each.stack());
         }
         endMethod(code, stack);
@@ -161,7 +161,7 @@ final class SavedMembers {
      *
      * <p>A durable class needs no methods for added fields, because its own constructor runs before recovery.
      */
-    private void writeInitializers(Set<String> namedFields, UnaryOperator<MethodVisitor> creations) {
+    private void writeInitializers(Set<String> namedFields, Function<MethodVisitor, Creations> creations) {
         SavedInitializers initializers = TransientInitializers.ofSavedWithDefaults(type, index);
         listInitialized(initializers.definite());
         boolean fillsAddedFields = !isDurable();
@@ -187,7 +187,7 @@ final class SavedMembers {
     }
 
     private void writeInitializer(
-            String prefix, FieldModel field, Initializer initializer, UnaryOperator<MethodVisitor> creations) {
+            String prefix, FieldModel field, Initializer initializer, Function<MethodVisitor, Creations> creations) {
         int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
         MethodVisitor code =
                 creations.apply(beginMethod(access, Marks.PREFIX + prefix + field.name(), "()" + field.descriptor()));

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code Object} or a {@code List}. Reading such a field needs a barrier, so that a call can copy the value
  * @param reachingUntracked the names of the fields, logged or copied, through which code may reach an array or an
  *     untracked object at any depth. Reading such a field notifies the keeper, which must then compare that object
+ * @param copiedTransients the transient fields that code without barriers can use
  */
 public record TrackedClass(
         String name,
@@ -30,7 +31,8 @@ public record TrackedClass(
         List<FieldModel> logged,
         List<FieldModel> copied,
         Set<String> uncertain,
-        Set<String> reachingUntracked) {
+        Set<String> reachingUntracked,
+        List<FieldModel> copiedTransients) {
 
     /**
      * Returns the logged fields that classes outside the nest can access, and need barriers for. A final field needs

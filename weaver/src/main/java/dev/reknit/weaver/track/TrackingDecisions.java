@@ -265,19 +265,6 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Returns the warnings about unwoven classes in the state of a class that has checkpointed methods, but is not
-     * durable.
-     */
-    public List<Failure> unwovenPartWarnings(ClassModel type, byte[] classFile, Plans plans) {
-        if (plans.checkpointed(type, classFile).isEmpty()) {
-            return List.of();
-        }
-        Outdated outdated = new Outdated(index, type, /* wasSkipped= */ any -> false, ownedTypes.libraries()::contains);
-        return outdated.ofRolledBackClass(
-                plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
-    }
-
-    /**
      * Schedules the {@link Helpers} of a durable class for rewriting, and returns warnings for those that cannot be
      * rewritten.
      */
@@ -338,17 +325,12 @@ public final class TrackingDecisions {
         return explanations.of(type, nest, checkpointed);
     }
 
-    /**
-     * Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods.
-     *
-     * @param isOnlyRolledBack whether the class is neither durable nor has an atomic method
-     */
-    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner, boolean isOnlyRolledBack) {
+    /** Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods. */
+    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner) {
         return explanations.roles(
                 type,
                 isOwner ? StateTypes.of(type, index).declared() : Set.of(),
-                ownedTypes.libraries(),
-                isOnlyRolledBack);
+                ownedTypes.libraries());
     }
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */

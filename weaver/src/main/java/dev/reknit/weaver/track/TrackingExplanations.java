@@ -1,7 +1,6 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.state.fields.FieldRole;
-import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.check.state.UnwovenHolder;
@@ -60,9 +59,8 @@ final class TrackingExplanations {
      * Returns the roles of a class's fields that are not state, and of all fields of the unwoven classes in its state.
      *
      * @param stateTypes the internal names of the declared types in its state
-     * @param isOnlyRolledBack whether the class is neither durable nor has an atomic method
      */
-    List<Role> roles(ClassModel type, Set<String> stateTypes, LibraryClasses libraries, boolean isOnlyRolledBack) {
+    List<Role> roles(ClassModel type, Set<String> stateTypes, LibraryClasses libraries) {
         List<Role> roles = new ArrayList<>();
         type.fields().stream()
                 .filter(each -> !State.has(each))
@@ -71,15 +69,11 @@ final class TrackingExplanations {
             // The internals of libraries that the runtime supports by name, such as Guava, are left out.
             if (libraries.contains(name) && !Application.isKnownLibrary(name)) {
                 ClassModel part = index.find(name).orElseThrow();
-                // A plain rollback treats an unwoven class in the application's packages as if it were woven, so that
-                // its transient fields are not state.
-                boolean countsAsWoven = isOnlyRolledBack
-                        && PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName());
                 index.withSuperclasses(part).stream()
                         .flatMap(each -> each.fields().stream())
                         .forEach(each -> roles.add(new Role(
                                 part.binaryName() + '.' + each.name(),
-                                countsAsWoven ? each.role() : UnwovenHolder.role(each, part, index))));
+                                UnwovenHolder.role(each, part, index))));
             }
         }
         roles.removeIf(each -> each.role() == FieldRole.STATIC || each.role() == FieldRole.GENERATED);

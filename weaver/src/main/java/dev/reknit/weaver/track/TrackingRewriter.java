@@ -102,7 +102,7 @@ public final class TrackingRewriter extends ClassVisitor {
         this.openFields = new OpenFields(type, nest, index);
         this.bridges = new ReferenceBridges(type, escapes.touches(), index);
         this.scan = new Scan(type, nest, escapes, openFields, checkpointed);
-        this.plainCreations = PlainCreations.in(classFile, type, nest);
+        this.plainCreations = PlainCreations.in(classFile, openFields);
         this.collectors = new CollectorSites(plainCreations);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
         Limits.checkMembers(2 * (type.fields().size() + type.methods().size()));
@@ -262,7 +262,7 @@ public final class TrackingRewriter extends ClassVisitor {
     /** Returns the visitor that replaces new JDK collections, followed by the one that handles {@code clone()}. */
     private Creations creations(MethodVisitor next, boolean isConstructor) {
         return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor)
-                .ofLibrary(index.weavesLibrary());
+                .markedBy(index.weavesLibrary() ? Names.LIBRARY_LOG : null);
     }
 
     private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {

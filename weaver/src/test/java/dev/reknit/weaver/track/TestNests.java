@@ -172,7 +172,7 @@ final class TestNests {
                 .filter(each -> each.descriptor().length() > 1)
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
-        return new TrackedClass(type.name(), nearest, level, logged, copied, uncertain, parts);
+        return new TrackedClass(type.name(), nearest, level, logged, copied, uncertain, parts, List.of());
     }
 
     private static Set<String> subclasses(Collection<TrackedClass> types) {

@@ -86,7 +86,7 @@ class VersionsTest {
         ClassIndex index = ClassIndex.of(VersionsTest.class.getClassLoader());
         ClassModel type = ClassModelReader.whole(classFile);
         List<FieldModel> logged = new ArrayList<>(type.fields());
-        TrackedClass tracked = new TrackedClass(type.name(), null, 1, logged, List.of(), Set.of(), Set.of());
+        TrackedClass tracked = new TrackedClass(type.name(), null, 1, logged, List.of(), Set.of(), Set.of(), List.of());
         ClassReader reader = new ClassReader(classFile);
         ClassWriter writer = new ClassWriter(reader, 0);
         TrackedNest nest = new TrackedNest(Map.of(type.name(), tracked), Set.of());

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,8 @@ final class StagingSlot {
     final int shard;
 
     /** The number of calls that hold or await the lock. Guarded by the map of slots. */
-    transient int users;
+    @Ephemeral
+    int users;
 
     private @Nullable Start start;
     private RunShard.@Nullable Letter letter;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the object's key; null if it is the only one of its name
  * @param methods in the order of those indexes
  * @param region the time zone and locales of the following calls; null if they were not recorded
+ * @param restoresTransients whether their failed nested calls have restored transient fields; false up to 0.1.0-M11
  * @hidden Internal; not part of the API.
  */
 public record Declaration(
@@ -25,10 +26,12 @@ public record Declaration(
         String name,
         @Nullable String key,
         List<DeclaredMethod> methods,
-        @Nullable Region region) {
+        @Nullable Region region,
+        boolean restoresTransients) {
     private static final int HAS_KEY = 1;
     private static final int ANEW = 2;
     private static final int HAS_REGION = 4;
+    private static final int RESTORES_TRANSIENTS = 8;
 
     /**
      * The declaration of a method that the following commands call.
@@ -66,7 +69,7 @@ public record Declaration(
             }
             declared.add(new DeclaredMethod(each.name(), each.version(), each.signature(), parameters));
         }
-        return new Declaration(object, isAnew, name, key, declared, region);
+        return new Declaration(object, isAnew, name, key, declared, region, /* restoresTransients= */ true);
     }
 
     /** Returns the id of the object, given the position of this declaration. */
@@ -76,7 +79,8 @@ public record Declaration(
 
     void write(ByteBuffer to) {
         to.putLong(object);
-        to.put((byte) ((key == null ? 0 : HAS_KEY) | (isAnew ? ANEW : 0) | (region == null ? 0 : HAS_REGION)));
+        int flags = (key == null ? 0 : HAS_KEY) | (isAnew ? ANEW : 0) | (region == null ? 0 : HAS_REGION);
+        to.put((byte) (restoresTransients ? flags | RESTORES_TRANSIENTS : flags));
         putText(to, name);
         if (key != null) {
             putText(to, key);
@@ -116,7 +120,7 @@ public record Declaration(
         Region region = (flags & HAS_REGION) == 0
                 ? null
                 : new Region(text(from), Locale.forLanguageTag(text(from)), Locale.forLanguageTag(text(from)));
-        return new Declaration(object, (flags & ANEW) != 0, name, key, methods, region);
+        return new Declaration(object, (flags & ANEW) != 0, name, key, methods, region, (flags & RESTORES_TRANSIENTS) != 0);
     }
 
     static void putText(ByteBuffer to, String text) {

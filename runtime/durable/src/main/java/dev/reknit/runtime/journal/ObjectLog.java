@@ -152,7 +152,7 @@ public final class ObjectLog {
     }
 
     private void declareIdentity() {
-        declare(new Declaration(number, /* isAnew= */ true, name, key, List.of(), /* region= */ null), NO_CLASSES);
+        declare(new Declaration(number, /* isAnew= */ true, name, key, List.of(), /* region= */ null, /* restoresTransients= */ false), NO_CLASSES);
         needsMethodDeclaration = true;
     }
 

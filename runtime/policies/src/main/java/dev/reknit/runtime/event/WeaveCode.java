@@ -51,8 +51,7 @@ public enum WeaveCode implements Condition {
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
     STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),
     REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
-    LIBRARY_UNWOVEN("named library is not woven"),
-    LIBRARY_WOVEN_AS_STATE("transient fields of a jar's class are not state");
+    LIBRARY_UNWOVEN("named library is not woven");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

@@ -1,12 +1,11 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.births.CarriedObjects;
-import dev.reknit.runtime.state.births.TransientFields;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * <p>An inner call does log its writes to such an object. Its entries are dropped when it returns to the creating call,
  * which goes on to write without entries. So the entries of an object always cover its latest writes without a gap.
  *
- * <p>A new object logs like any other in these cases. A rollback then spares it only if the exception carries it:
+ * <p>A new object also logs if recovery may replay the call, whose stored hash includes the entries, and after a nested
+ * journaled call. The rollback then spares it, except within a replayable call. It is restored in these cases:
  *
  * <ul>
- *   <li>Recovery may replay the call, whose stored hash includes the entries.
- *   <li>The call may keep the object in a transient field, where it must not outlast the rollback with its contents.
  *   <li>A nested call on a new object has written it. That receiver may outlast the rollback in a repository.
+ *       It is spared only if the exception carries it.
  *   <li>A store may have saved the object, and must learn of further writes.
  * </ul>
  *
@@ -43,10 +42,6 @@ public final class Births {
     private long knownFor;
     private int depth;
     private boolean mayBeReplayed;
-    private boolean usesTransients;
-
-    /** The epoch of the newest scope whose {@link TransientFields} were searched. */
-    private long searchedUpTo;
 
     /** Whether the log may have entries or copies of a new object. */
     private boolean hasLogged;
@@ -99,39 +94,27 @@ public final class Births {
                 && !isCalled(marked);
     }
 
-    /** Called by the code of a class that has a transient field for mutable objects. */
-    public static void usingTransients(UndoLog log) {
-        log.births.usesTransients = true;
-    }
-
     private Births refreshed() {
         if (knownFor != log.epoch() || depth != log.depth()) {
             mayBeReplayed = log.scopes().mayBeReplayed() || log.isInRepeatable();
             long birth = log.epoch() | BORN | (mayBeReplayed ? LOGGED : 0);
-            // Code without use barriers does not report its transient fields.
+            // Without use barriers, a rollback restores all that the call has written.
             current = log.scopes().innermost().hasUseBarriers() ? birth : 0;
-            searchNewScopes();
             knownFor = log.epoch();
             depth = log.depth();
         }
         return this;
     }
 
-    private void searchNewScopes() {
-        long epoch = log.scopeEpoch();
-        for (int i = log.depth() - 1; i >= 0 && epoch > searchedUpTo && !usesTransients; i--) {
-            LogScope scope = log.scope(i);
-            usesTransients = TransientFields.areReachable(
-                    scope.receiver(),
-                    Objects.requireNonNull(scope.plan()).method().method());
-            epoch = scope.outerEpoch();
-        }
-        searchedUpTo = Math.max(searchedUpTo, log.scopeEpoch());
-    }
-
     /** A cache of {@link OpenScopes#mayBeReplayed}. */
     public boolean mayBeReplayed() {
         return refreshed().mayBeReplayed;
+    }
+
+    /** Like {@link #isNew}, for a write that the owner of the object cannot forbid. */
+    boolean isNewElseNote(Marked object) {
+        long birth = object.reknit$birth();
+        return birth >= BORN && isNewElseNote(object, birth);
     }
 
     private boolean isNewElseNote(Marked object, long birth) {
@@ -140,8 +123,8 @@ public final class Births {
         }
         if (log.isOfOutermostCall(epochOf(birth))) {
             hasLogged = true;
-            if ((birth & LOGGED) == 0 && !usesTransients && epochOf(birth) < log.scopeEpoch()) {
-                log.scope(log.scopes().lastUpTo(epochOf(birth))).redundant.hasEntriesOfNew = true;
+            if (epochOf(birth) < log.scopeEpoch()) {
+                log.scope(log.scopes().lastUpTo(epochOf(birth))).redundant.hasEntriesOfNew |= (birth & LOGGED) == 0;
                 noteIfCalled(object);
             }
         }
@@ -164,7 +147,6 @@ public final class Births {
 
     private boolean isUnloggedSince(long epoch, Marked object, long birth) {
         return (birth & LOGGED) == 0
-                && !usesTransients
                 && isBornSince(epoch, birth)
                 && !isLasting(object)
                 && !isCalled(object);
@@ -215,13 +197,20 @@ public final class Births {
                 entry.drop();
             }
         }
+        for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) { // The stamps show births again.
+            if (entry.undo() == TransientLog.FIELD
+                    && entry.target() instanceof Marked holder
+                    && isUnloggedSince(outerStamp, holder, holder.reknit$birth())) {
+                entry.drop();
+            }
+        }
         scope.redundant.dropRedundant(); // Also the newer entries for those fields, which do not show the birth.
     }
 
     // ---- rollback
 
-    /** Has the rollback of the innermost scope spare the new objects that its exception carries. */
-    void spareCarried(Throwable failure, LogScope scope) {
+    /** Has the rollback of the innermost scope spare the new objects that have entries. */
+    void spareNew(Throwable failure, LogScope scope) {
         // Within a replayed call, the exception must be that which an earlier release has produced.
         if (!(hasLogged || scope.touches != null || scope.copied != null)
                 || log.scopes().isWithinReplayedCall(scope)) {
@@ -229,9 +218,9 @@ public final class Births {
         }
         UndoLog paused = UndoLog.pause();
         try {
-            Set<Object> carried = carriedBy(failure, scope);
-            log.rollback().spared.addAll(carried);
-            if (carried.stream().anyMatch(Tracked.class::isInstance)) {
+            Set<Object> spared = findSpared(failure, scope);
+            log.rollback().spared.addAll(spared);
+            if (spared.stream().anyMatch(Tracked.class::isInstance)) {
                 log.invalidateStamps(); // They must not outlive the entries that are not undone.
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError unreadable) {
@@ -241,24 +230,29 @@ public final class Births {
         }
     }
 
-    private Set<Object> carriedBy(Throwable failure, LogScope scope) {
-        Set<Object> born = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<Object> carried = CarriedObjects.roots(failure);
-        for (EntryCursor entry = new EntryCursor(log, scope.start()); !carried.isEmpty() && entry.next(); ) {
-            if (entry.undo() == FieldsUndo.FIELDS && isBornSince(log.scopeEpoch(), entry.birth())) {
-                born.add(entry.changed());
+    private Set<Object> findSpared(Throwable failure, LogScope scope) {
+        Set<Object> born = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) {
+            Object changed = entry.target() instanceof GraphSnapshot copy ? copy.root() : entry.target();
+            if (changed instanceof Marked marked
+                    && isBornSince(log.scopeEpoch(), entry.isOfFields() ? entry.birth() : marked.reknit$birth())) {
+                born.add(marked);
             }
         }
-        return CarriedObjects.from(
-                carried,
-                each -> (born.contains(each) || isBornSince(log.scopeEpoch(), each.reknit$birth()))
-                        && !isLasting(each)
-                        && !InstanceLock.isDurable(each));
+        Predicate<Marked> isNew = each -> (born.contains(each) || isBornSince(log.scopeEpoch(), each.reknit$birth()))
+                && !isLasting(each)
+                && !InstanceLock.isDurable(each);
+        Set<Object> spared = CarriedObjects.from(CarriedObjects.roots(failure), isNew);
+        for (Object each : born) {
+            if (isNew.test((Marked) each) && !isCalled((Marked) each)) {
+                spared.add(each);
+            }
+        }
+        return spared;
     }
 
     /** Resets this instance after the outermost scope. */
     void clear() {
-        usesTransients = false;
         hasLogged = false;
         if (lasting != null || called != null) {
             lasting = null;

@@ -91,7 +91,7 @@ record CheckpointPlan(
                 /* readOnly= */ false,
                 Answer.SAFE,
                 Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
-                new CaptureLayouts(lookup, /* isAtomic= */ true),
+                new CaptureLayouts(lookup),
                 ThreadWrites.hasUseBarriers(lookup.lookupClass()),
                 /* usesPool= */ new AtomicBoolean(),
                 ifTimed(method));

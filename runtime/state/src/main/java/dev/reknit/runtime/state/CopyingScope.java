@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.Capture;
 import dev.reknit.runtime.state.copy.CaptureLayouts;
@@ -56,6 +57,9 @@ abstract class CopyingScope extends Scope {
 
     /** Set while the scope makes the copies that precede the call. */
     public boolean opening;
+
+    /** Set while the value of a transient field is copied. */
+    private boolean readsTransient;
 
     /** The objects that this scope has copied, by identity; null if there are none. */
     public @Nullable Set<Object> copied;
@@ -219,8 +223,8 @@ abstract class CopyingScope extends Scope {
 
     /** Copies an argument that {@linkplain ArgumentParts may be state}, without the objects that cannot be restored. */
     GraphSnapshot copyPossiblePart(Object argument) {
-        Capture capture = newCapture(Objects.requireNonNull(plan));
-        capture.optionalRoot(argument);
+        Capture capture = newCapture(Objects.requireNonNull(plan)).optional();
+        capture.root(argument, "argument");
         GraphSnapshot snapshot = runAndLog(capture);
         log.threads.copiedRoot(argument, snapshot, depth);
         return snapshot;
@@ -254,6 +258,8 @@ abstract class CopyingScope extends Scope {
         Object from = opening ? receiver() : holder;
         if (hasCopied(object)) {
             log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
+        } else if (readsTransient || TransientLog.isUnsaved(holder) || TransientLog.isUnsaved(object)) {
+            copyUnsaved(object, holder);
         } else if (!isExemptFromCopy(object) && !Declarations.isService(object, from, (LogScope) this)) {
             StateParts.usedUnderLock(object);
             Capture capture = newCapture(Objects.requireNonNull(plan)).asking((LogScope) this, from);
@@ -263,6 +269,30 @@ abstract class CopyingScope extends Scope {
         if (!opening || !hasUseBarriers()) {
             log.threads.read(object, hasUseBarriers(), holder);
         }
+    }
+
+    /** Like {@link #reach}, for the value of a transient field. */
+    void reachTransient(Object holder, Object value) {
+        readsTransient = true;
+        try {
+            UndoLog.reach(holder, value, log);
+        } finally {
+            readsTransient = false;
+        }
+    }
+
+    /** Copies the data in a transient field. A view or an immutable collection has none of its own. */
+    private void copyUnsaved(Object object, @Nullable Object holder) {
+        if (log.scopes().keepsTransients
+                || layouts().isService(object)
+                || layouts().of(object.getClass()).refusal() != null
+                || (PartLayout.of(object).role() == PartLayout.Role.CONTAINER && !TransientLog.isUnsaved(object))) {
+            return;
+        }
+        StateParts.usedUnderLock(object);
+        Capture capture = newCapture(Objects.requireNonNull(plan)).optional();
+        capture.reached(object, receiver());
+        log.threads.copied(runAndLog(capture), holder, depth);
     }
 
     /**
@@ -301,7 +331,8 @@ abstract class CopyingScope extends Scope {
             seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
             copied = seen;
         }
-        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
+        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0)
+                .omittingUnsaved(log.scopes().keepsTransients);
     }
 
     private GraphSnapshot runAndLog(Capture capture) {

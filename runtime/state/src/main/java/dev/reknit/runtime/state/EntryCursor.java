@@ -107,6 +107,11 @@ public final class EntryCursor {
         return undo() == FieldsUndo.FIELDS;
     }
 
+    /** Returns whether the entry covers a transient field, or a collection that was created for one. */
+    boolean isOfTransient() {
+        return undo() == TransientLog.FIELD || TransientLog.isUnsaved(target());
+    }
+
     /** See {@link Undo#commutes}. */
     public boolean commutes() {
         return undo().commutes();

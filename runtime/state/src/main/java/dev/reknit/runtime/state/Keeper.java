@@ -93,6 +93,9 @@ public abstract class Keeper {
     /** The mark of a collection that a woven library has created. No keeper gets the highest id. */
     static final long OF_LIBRARY = KEEPERS << NUMBER_BITS;
 
+    /** The mark of a collection that was created for a transient field. No keeper gets this id either. */
+    static final long OF_TRANSIENT = (KEEPERS - 1) << NUMBER_BITS;
+
     /** Counts the keepers that were ever created. Beyond {@link #KEEPERS}, ids are reused. */
     static final AtomicLong LAST = new AtomicLong();
 
@@ -163,7 +166,7 @@ public abstract class Keeper {
             long count = LAST.incrementAndGet();
             long candidate = count & KEEPERS;
             if (candidate != 0
-                    && candidate != KEEPERS
+                    && candidate < KEEPERS - 1
                     && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
                 return count;
             }

@@ -452,7 +452,7 @@ public final class LogScope extends CopyingScope {
     /** Rolls back, attaches any restore failures to the exception, and publishes the event. */
     private void undoAndPublish(CheckpointPlan plan, @Nullable Throwable failure) {
         if (failure != null) {
-            log.births.spareCarried(failure, this);
+            log.births.spareNew(failure, this);
         }
         List<RestoreFailure> failures = log.failedRollback.undo(this, /* handsOver= */ true);
         int restored = log.rollback().restored();

@@ -60,7 +60,7 @@ final class LoggedEntries {
             int first = EntryStack.firstReference(start);
             int firstNumber = EntryStack.firstNumber(start);
             Undo undo = (Undo) Objects.requireNonNull(references[undoAt]);
-            if (undo != EntryStack.NOTHING && !(undo instanceof TouchUndo)) {
+            if (undo != EntryStack.NOTHING && !(undo instanceof TouchUndo) && !isOfTransient(undo, first, undoAt)) {
                 sum += digest(undo, first, undoAt, firstNumber, startAt);
             }
             undoAt = first - 1;
@@ -96,7 +96,7 @@ final class LoggedEntries {
                 if (written != null) {
                     ((GraphSnapshot) Objects.requireNonNull(references[first])).reportChanged(written);
                 }
-            } else if (undoAt >= from && undo != EntryStack.NOTHING) {
+            } else if (undoAt >= from && undo != EntryStack.NOTHING && !isOfTransient(undo, first, undoAt)) {
                 if (undo.isOfFields) {
                     fields += digest(undo, first, undoAt, firstNumber, startAt);
                 } else if (undo.isOfCollections) {
@@ -110,6 +110,17 @@ final class LoggedEntries {
             startAt = firstNumber - 1;
         }
         into.set(fields, hasSnapshot ? 0 : Digests.known(collections)); // 0 means unknown.
+    }
+
+    /** Returns whether an entry is {@linkplain TransientLog about a transient field}, which no store has. */
+    private boolean isOfTransient(Undo undo, int first, int undoAt) {
+        if (undo == FieldsUndo.FIELDS || !undo.isAboutState || first == undoAt) {
+            return false;
+        }
+        Object last = log.references[undoAt - 1];
+        return undo == TransientLog.FIELD
+                || TransientLog.isUnsaved(undo.commutes() ? last : null)
+                || TransientLog.isUnsaved(undo.changed(log.references[first], last));
     }
 
     /** Hashes the values of one entry. Journals store these hashes, so the formula must not change. */
@@ -189,7 +200,7 @@ final class LoggedEntries {
             int first = EntryStack.firstReference(start);
             int firstNumber = EntryStack.firstNumber(start);
             Undo undo = (Undo) Objects.requireNonNull(references[undoAt]);
-            if (skipped != null && skipped.get(undoAt)) {
+            if ((skipped != null && skipped.get(undoAt)) || isOfTransient(undo, first, undoAt)) {
                 undo = EntryStack.NOTHING;
             }
             if (undo == ArrayLog.ELEMENT) {

@@ -21,6 +21,9 @@ public final class OpenScopes {
     @Nullable
     ArgumentParts argumentParts;
 
+    /** See {@link TransientLog#keep}. */
+    boolean keepsTransients;
+
     OpenScopes(UndoLog log) {
         this.log = log;
     }

@@ -62,7 +62,7 @@ final class RepeatedWrites {
 
     private boolean isRepeated(EntryCursor entry) {
         Object collection = entry.target();
-        if (!(collection instanceof TrackedCollection)) {
+        if (collection == null || !(collection instanceof TrackedCollection || entry.undo() == TransientLog.FIELD)) {
             return false;
         }
         Undo kind = entry.undo().repeatsAs();
@@ -94,6 +94,9 @@ final class RepeatedWrites {
     }
 
     private static int size(Object collection) {
+        if (!(collection instanceof TrackedCollection)) {
+            return 1; // The holder of a transient field.
+        }
         return collection instanceof Map<?, ?> map
                 ? map.size()
                 : collection instanceof Collection<?> all ? all.size() : ((BitSet) collection).length();

@@ -108,12 +108,13 @@ public final class Rollback {
 
     /** Returns whether the newest entry is that of a spared object. */
     private boolean sparesLast() {
-        if (spared.isEmpty()) {
+        boolean keepsTransients = log.scopes().keepsTransients;
+        if (spared.isEmpty() && !keepsTransients) {
             return false;
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        return spared.contains(entry.changed());
+        return spared.contains(entry.changed()) || (keepsTransients && entry.isOfTransient());
     }
 
     /** Returns whether an object keeps its changes, because it is an argument or a library's, and not state. */

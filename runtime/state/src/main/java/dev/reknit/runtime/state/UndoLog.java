@@ -635,26 +635,23 @@ public final class UndoLog extends EntryStack {
         return writtenValues != null && object.reknit$mark() == replayableInitialMark;
     }
 
-    /** Records that an element, a key or a value is added to a collection. */
-    public static void given(@Nullable Object value) {
+    /** Like {@link #repeatable()}, for the writes to a collection; null if it belongs to a transient field. */
+    private static @Nullable WrittenValues repeatable(Object collection) {
         WrittenValues to = repeatable();
+        return to == null || TransientLog.isUnsaved(collection) ? null : to;
+    }
+
+    /** Records that an element or a key is added to a collection. */
+    public static void given(Object collection, @Nullable Object value) {
+        WrittenValues to = repeatable(collection);
         if (to != null) {
             to.given(value);
         }
     }
 
-    /** Records that a key and a value are added to a map. */
-    public static void given(@Nullable Object key, @Nullable Object value) {
-        WrittenValues to = repeatable();
-        if (to != null) {
-            to.given(key);
-            to.mapped(key, value);
-        }
-    }
-
     /** Records that a map gets a value for a key that it already has, or that is recorded separately. */
-    public static void mapped(@Nullable Object key, @Nullable Object value) {
-        WrittenValues to = repeatable();
+    public static void mapped(Object map, @Nullable Object key, @Nullable Object value) {
+        WrittenValues to = repeatable(map);
         if (to != null) {
             to.mapped(key, value);
         }

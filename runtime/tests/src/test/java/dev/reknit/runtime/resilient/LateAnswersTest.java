@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
@@ -27,8 +28,12 @@ class LateAnswersTest {
     }
 
     static final class Till {
-        private final transient VirtualTime time;
-        transient int requests;
+        @Ephemeral
+        private final VirtualTime time;
+
+        @Ephemeral
+        int requests;
+
         int declines;
 
         Till(VirtualTime time) {

@@ -1,6 +1,7 @@
 package dev.reknit.scenarios.loaders;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Fallback;
 import dev.reknit.Retry;
 import java.util.function.IntSupplier;
@@ -8,7 +9,9 @@ import java.util.function.IntSupplier;
 /** Loaded a second time, by a class loader whose parent does not see the application. */
 public final class Isolated implements IntSupplier {
     private int state;
-    private transient int attempts;
+
+    @Ephemeral
+    private int attempts;
 
     @Override
     @Retry(jitter = 0)

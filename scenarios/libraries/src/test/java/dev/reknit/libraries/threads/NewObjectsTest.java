@@ -48,6 +48,17 @@ class NewObjectsTest {
         check(Setup.PLUGIN, "Arguments", "threads");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "AGENT"})
+    void transientFields_areRestoredUnlessTheyHoldServices(Setup setup) throws Exception {
+        check(setup, "Transients", "tracked");
+    }
+
+    @Test
+    void transientFields_areRestoredWithoutTracking() throws Exception {
+        check(Setup.AGENT, "Transients", "untracked", "-Dreknit.agent.tracking=false");
+    }
+
     @Test
     void tenTimesTheRows_holdNoMoreEntries() throws Exception {
         check(Setup.PLUGIN, "Rows", Application.SLOW ? "10000000" : "50000", "-Xmx64m");

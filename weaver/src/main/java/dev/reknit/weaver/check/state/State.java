@@ -28,6 +28,11 @@ public final class State {
         return field.role().isSaved();
     }
 
+    /** Returns whether a field of a woven class is rolled back, but not saved. */
+    public static boolean isTransient(FieldModel field) {
+        return field.role().isOnlyRolledBack();
+    }
+
     /** Returns whether a field may hold data; false if its declared type is a lock, a logger or the like. */
     public static boolean isData(FieldModel field) {
         String descriptor = field.descriptor();

@@ -92,9 +92,9 @@ final class UnsavedFields {
         }
     }
 
-    /** Returns false for an unsaved field that Reknit sets or rolls back, or that the compiler has generated. */
+    /** Returns false for an unsaved field that Reknit sets, that has the contents of a library, or that is synthetic. */
     private static boolean isMaintainedByApplication(Field field, FieldRole role) {
-        return role.isLeftToApplication() && !role.isRolledBack() && !field.isSynthetic();
+        return role.isLeftToApplication() && (role.isOnlyRolledBack() || !role.isRolledBack()) && !field.isSynthetic();
     }
 
     static UnsavedFields of(Class<?> type) {

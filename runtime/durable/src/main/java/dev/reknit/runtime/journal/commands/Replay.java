@@ -15,6 +15,7 @@ import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
@@ -88,6 +89,9 @@ public final class Replay implements RecordReader {
     /** The time zone and locales of the original calls; null if they were not recorded. */
     private @Nullable Region region;
 
+    /** See {@link Declaration#restoresTransients}. */
+    private boolean restoresTransients;
+
     public Replay(
             Journal journal,
             Object self,
@@ -142,6 +146,7 @@ public final class Replay implements RecordReader {
             invokers.add(EntryInvoker.of(each, journal.methods()));
         }
         region = declaration.region();
+        restoresTransients = declaration.restoresTransients();
         if (declaration.isAnew()) {
             isDeclared = true;
             decoding = new CallDecoding(types);
@@ -271,11 +276,13 @@ public final class Replay implements RecordReader {
         current.enter(journal, entry.inputs(region));
         journal.replayNext(entry, parts);
         Throwable thrown = null;
+        boolean keptTransients = TransientLog.keep(!restoresTransients);
         try {
             Object unused = method.handle().invokeExact(self, values);
         } catch (Throwable failure) {
             thrown = failure;
         } finally {
+            var unused = TransientLog.keep(keptTransients);
             current.leave();
         }
         boolean missedGate = journal.takeReplaying(); // The gate clears the flag that replayNext has set.

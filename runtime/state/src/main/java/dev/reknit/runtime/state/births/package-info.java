@@ -1,9 +1,9 @@
 /**
- * Infers whether an object that a failed call has created may outlive the rollback, in a transient field or in the
- * exception. Start reading at {@link dev.reknit.runtime.state.births.TransientFields}.
+ * Finds the objects that a rollback must spare: those that an exception carries, and those outside the state. Start
+ * reading at {@link dev.reknit.runtime.state.births.CarriedObjects}.
  *
- * <p>{@code Births} asks this package before it omits or spares the entries of such objects. {@code LibraryParts} uses
- * its {@code StateSearch} before it spares the objects of a woven library. The package may use
+ * <p>{@code Births} asks this package for the former. {@code LibraryParts} and {@code ArgumentParts} use its
+ * {@code StateSearch} for the objects of woven libraries and of arguments. The package may use
  * {@code touches}, {@code codecs}, the packages below those, and {@code ThreadWrites}.
  */
 @NullMarked

@@ -9,6 +9,7 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Saves the fields of an application class. Final fields are traversed, but never written. */
@@ -53,10 +54,14 @@ public final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
 
     private final boolean isTransient;
 
+    /** Selects the values that stay in their fields; null unless the fields are {@linkplain #isUnsaved unsaved}. */
+    private final @Nullable Predicate<@Nullable Object> stays;
+
     /** A codec for each field; null until needed. A race creates an equivalent list. */
     private @Nullable List<FieldsCodec> single;
 
-    private FieldsCodec(Slot[] slots, boolean isTransient) {
+    private FieldsCodec(Slot[] slots, boolean isTransient, @Nullable Predicate<@Nullable Object> stays) {
+        this.stays = stays;
         this.isTransient = isTransient;
         this.slots = slots;
         this.anyReported = !isTransient && Arrays.stream(slots).anyMatch(Slot::isReported);
@@ -73,11 +78,27 @@ public final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         for (int i = 0; i < slots.length; i++) {
             slots[i] = Slot.of(lookup, fields.get(i));
         }
-        return new FieldsCodec(slots, isTransient);
+        return new FieldsCodec(slots, isTransient, /* stays= */ null);
+    }
+
+    /** Returns a codec for transient fields that no store has. It replaces no value that {@code stays} selects. */
+    public static FieldsCodec ofUnsaved(
+            MethodHandles.Lookup lookup, List<Field> fields, Predicate<@Nullable Object> stays)
+            throws IllegalAccessException {
+        return new FieldsCodec(of(lookup, fields, /* isTransient= */ true).slots, /* isTransient= */ true, stays);
+    }
+
+    /** Returns whether these are transient fields that are only rolled back. */
+    public boolean isUnsaved() {
+        return stays != null;
+    }
+
+    private boolean isLeft(@Nullable Object now, @Nullable Object saved) {
+        return stays != null && (stays.test(now) || stays.test(saved));
     }
 
     /**
-     * Returns whether these are the transient fields of a library class, which may also lead to caches and resources.
+     * Returns whether these are transient fields, which may also lead to caches and resources.
      */
     public boolean isTransient() {
         return isTransient;
@@ -98,7 +119,7 @@ public final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         for (int i = 0; i < slots.length; i++) {
             if (slots[i].setter() != null) {
                 Object now = (Object) slots[i].getter().invokeExact(object);
-                if (slots[i].differ(now, saved[i])) {
+                if (slots[i].differ(now, saved[i]) && !isLeft(now, saved[i])) {
                     return false;
                 }
             }
@@ -126,7 +147,7 @@ public final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     void write(Object object, @Nullable Object[] saved) throws Throwable {
         for (int i = 0; i < slots.length; i++) {
             MethodHandle setter = slots[i].setter();
-            if (setter != null) {
+            if (setter != null && (stays == null || !isLeft((Object) slots[i].getter().invokeExact(object), saved[i]))) {
                 setter.invokeExact(object, saved[i]);
             }
         }
@@ -145,7 +166,7 @@ public final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         List<FieldsCodec> known = single;
         if (known == null) {
             known = Arrays.stream(slots)
-                    .map(each -> new FieldsCodec(new Slot[] {each}, isTransient))
+                    .map(each -> new FieldsCodec(new Slot[] {each}, isTransient, stays))
                     .toList();
             single = known;
         }

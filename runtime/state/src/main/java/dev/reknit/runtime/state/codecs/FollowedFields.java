@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.codecs;
 
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
 
 /**
@@ -11,14 +12,15 @@ import java.lang.reflect.Field;
 public final class FollowedFields {
     private FollowedFields() {}
 
-    /** Returns whether a field is state by its declaration. */
+    /** Returns whether a field is state by its declaration, and is not transient. */
     public static boolean isState(Field field) {
-        return DeclaredField.role(field).isRolledBack();
+        return DeclaredField.role(field).isSaved();
     }
 
-    /** Returns whether a field is state in the objects of a class, which may be true of a library's transient field. */
+    /** Returns whether a field has contents of the objects of a class, as a library's transient field may. */
     public static boolean isStateOf(Class<?> type, Field field) {
-        return Libraries.role(field, type).isRolledBack();
+        FieldRole role = Libraries.role(field, type);
+        return role.isRolledBack() && !role.isOnlyRolledBack();
     }
 
     /** Returns whether a field may refer to a mutable object, whether or not the field is state. */

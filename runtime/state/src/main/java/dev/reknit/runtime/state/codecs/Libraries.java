@@ -6,7 +6,6 @@ import dev.reknit.runtime.state.CommitListener;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
-import dev.reknit.runtime.state.fields.PackageRule;
 import java.io.Externalizable;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -21,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes the classes of libraries from those of the application. In the application, {@code transient} excludes
- * a field from the state. A library uses it for contents that its serialized form writes by other means.
+ * Distinguishes the classes of libraries from those of the application. In the application, a {@code transient} field
+ * is not saved. A library uses it for contents that its serialized form writes by other means.
  *
  * <p>A class belongs to the application if it is woven as state, and otherwise to a library. The classes of a
  * <i>named</i> library, which the user has asked to weave, remain a library's. The sections below answer whether a
@@ -146,18 +145,15 @@ public final class Libraries {
     /**
      * Returns whether an unwoven class still counts as the application's, because it was compiled together with a
      * checkpointed class that is never saved. The weaver may leave the state of such a class unwoven, so other evidence
-     * serves: the type is a superclass of the checkpointed class, has a matching package, is a nestmate, or has the
+     * serves: the type is a superclass of the checkpointed class, is a nestmate, or has the
      * same jar or folder. A jar that also contains Reknit does not count, since it bundles libraries.
-     *
-     * @param byPackage whether a package that the {@link PackageRule} selects is evidence
      */
-    public static boolean isCompiledWith(Class<?> type, Class<?> checkpointed, boolean byPackage) {
+    public static boolean isCompiledWith(Class<?> type, Class<?> checkpointed) {
         if (declares(checkpointed, SAVEABLE_MARKER) || isNamed(type)) {
             return false; // The checkpointed class can be saved, or the build has copied the type from a jar.
         }
         String location = location(checkpointed);
         return type.isAssignableFrom(checkpointed)
-                || (byPackage && PackageRule.selects(PackageRule.prefixOf(checkpointed.getName()), type.getName()))
                 || type.getNestHost() == checkpointed.getNestHost()
                 || (location.equals(location(type)) && !location.equals(location(Libraries.class)));
     }

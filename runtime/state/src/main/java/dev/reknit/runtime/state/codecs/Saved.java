@@ -204,6 +204,11 @@ public final class Saved<T, S> {
         }
     }
 
+    /** Returns whether these are transient fields that no store has. */
+    public boolean isUnsaved() {
+        return codec instanceof FieldsCodec fields && fields.isUnsaved();
+    }
+
     public boolean isOfField(String assignment) {
         return codec instanceof FieldsCodec fields && fields.isOf(assignment);
     }

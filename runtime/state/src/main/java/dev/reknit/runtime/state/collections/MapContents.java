@@ -138,13 +138,12 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Notes a key and a value before they are inserted. */
     final void noteEntry(@Nullable Object key, @Nullable Object value) {
-        UndoLog.given(key, value); // Recorded if recovery will replay the running call.
-        classifyKey(key);
-        classifyValue(value);
+        noteKey(key);
+        noteValue(key, value);
     }
 
     final void noteKey(@Nullable Object key) {
-        UndoLog.given(key); // Recorded if recovery will replay the running call.
+        UndoLog.given(collection(), key); // Recorded if recovery will replay the running call.
         classifyKey(key);
     }
 
@@ -186,7 +185,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     final void noteValue(@Nullable Object key, @Nullable Object value) {
-        UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
+        UndoLog.mapped(collection(), key, value); // Recorded if recovery will replay the running call.
         classifyValue(value);
     }
 

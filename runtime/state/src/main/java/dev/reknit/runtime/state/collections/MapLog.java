@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.keys.TableLog;
 import java.util.Map;
@@ -79,7 +80,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** Copies a value for a rollback, if it is untracked. */
     private void reachValue(@Nullable V value, UndoLog log) {
-        UndoLog.reach(isOfLibrary() ? collection() : null, value, log);
+        UndoLog.reach(isOfLibrary() || TransientLog.isUnsaved(collection()) ? collection() : null, value, log);
     }
 
     private void save(@Nullable Object key, boolean removes, UndoLog log) {

@@ -106,7 +106,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Classifies a key before it is inserted. An unstable key after others makes an open scope copy the collection. */
     final void noteKey(K key, @Nullable UndoLog log) {
-        UndoLog.given(key); // Recorded if recovery will replay the running call.
+        UndoLog.given(collection, key); // Recorded if recovery will replay the running call.
         if (!hasHadContents) {
             hasHadContents = true;
             chooseByFirstKey(key);
@@ -189,7 +189,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Classifies an inserted value. Must be called before the value is returned to anyone. */
     final void noteValue(@Nullable Object key, @Nullable Object value) {
-        UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
+        UndoLog.mapped(collection, key, value); // Recorded if recovery will replay the running call.
         boolean isCopiedOnRead = CopyRules.isOfWovenLibrary(collection); // A library's table is not copied for a value.
         if (mutableKeys != null && !isCopiedOnRead) {
             TableLog.note(mutableKeys, value);

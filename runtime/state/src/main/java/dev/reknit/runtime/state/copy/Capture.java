@@ -14,6 +14,7 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.copy.CaptureLayouts.Origin;
 import dev.reknit.runtime.state.copy.Declarations.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,13 +81,20 @@ public final class Capture implements Codec.References {
      */
     private boolean referrerIsOptional;
 
+    /** Whether the references are also skipped if they {@linkplain CaptureLayouts#isService are services}. */
+    private boolean referrerLeavesServices;
+
+    /** Whether the fields that are {@linkplain FieldsCodec#isUnsaved only rolled back} are left out. */
+    private boolean omitsUnsaved;
+
     record Found(
             Object object,
             ObjectPath place,
             CaptureLayout layout,
             @Nullable Found referrer,
             byte verdictNumber, // With a reference, an instance would be larger.
-            boolean optional) {
+            boolean optional,
+            boolean leavesServices) {
         private static final Verdict[] VERDICTS = Verdict.values();
 
         Verdict verdict() {
@@ -127,10 +135,17 @@ public final class Capture implements Codec.References {
         root(object);
     }
 
-    /** Adds a root of which only the objects that can be restored are copied. */
-    public void optionalRoot(Object object) {
+    /** Has the traversal copy only the data that it can restore, and reject nothing. Precedes the root. */
+    public Capture optional() {
         referrerIsOptional = true;
-        enqueue(object, object.getClass(), layouts.of(object.getClass()));
+        referrerLeavesServices = true;
+        return this;
+    }
+
+    /** Sets whether the traversal leaves out the transient fields that no store has. */
+    public Capture omittingUnsaved(boolean omits) {
+        omitsUnsaved = omits;
+        return this;
     }
 
     /** Adds an argument as a root. */
@@ -193,7 +208,9 @@ public final class Capture implements Codec.References {
     private <T, S> void save(Codec<T, S> codec, Found found) {
         T object = (T) found.object();
         boolean isTransient = codec instanceof FieldsCodec fields && fields.isTransient();
-        if (isTransient && Libraries.isResource(object)) {
+        boolean isUnsaved = codec instanceof FieldsCodec fields && fields.isUnsaved();
+        if ((isUnsaved && omitsUnsaved)
+                || (isTransient && Libraries.isResource(object) && !layouts.isOfApplication(object.getClass()))) {
             return;
         }
         S contents;
@@ -220,6 +237,9 @@ public final class Capture implements Codec.References {
         }
         referrer = found;
         referrerIsOptional = found.optional() || isTransient;
+        // The thread-safe objects within a library's object belong to its data.
+        referrerLeavesServices =
+                isUnsaved || (found.leavesServices() && layouts.originOf(object.getClass()) != Origin.LIBRARY);
         codec.references(contents, this);
     }
 
@@ -274,7 +294,9 @@ public final class Capture implements Codec.References {
 
     /** Queues an object unless it needs no copy. {@code step} is the last step of its {@link ObjectPath}. */
     private void enqueue(Object target, Object step, CaptureLayout layout) {
-        if (layout.isShared() || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))) {
+        if (layout.isShared()
+                || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))
+                || (referrerLeavesServices && layouts.isService(target))) {
             return;
         }
         // A JVM would copy an object that only lacks metadata, so it is neither skipped nor merely reported.
@@ -295,7 +317,7 @@ public final class Capture implements Codec.References {
                 addOwned(target);
             }
             if (layout.refusal() == null) {
-                pending.add(new Found(target, at, layout, referrer, (byte) verdict.ordinal(), referrerIsOptional));
+                pending.add(new Found(target, at, layout, referrer, (byte) verdict.ordinal(), referrerIsOptional, referrerLeavesServices));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
                 addUnsaved(new Unsaved(target, at, reason, null));

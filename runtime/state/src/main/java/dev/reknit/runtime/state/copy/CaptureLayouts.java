@@ -3,7 +3,9 @@ package dev.reknit.runtime.state.copy;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.Codec;
@@ -15,6 +17,8 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.fields.Ephemerals;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -22,7 +26,14 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Timer;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes and caches how each class is copied for a rollback: its {@link CaptureLayout}. Fields are accessed with the
@@ -30,13 +41,14 @@ import java.util.function.Function;
  */
 public final class CaptureLayouts {
     private static final MethodHandles.Lookup OWN = MethodHandles.lookup();
+    private static final String RUNTIME = "dev.reknit.runtime.";
 
     private final MethodHandles.Lookup woven;
-    private final boolean isAtomic;
 
     private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
     private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
     private final ClassValue<Origin> origins = cache(this::findOrigin);
+    private final ClassValue<Boolean> resources = cache(CaptureLayouts::isResource);
 
     /** Whose class an object has, for {@link Declarations}. */
     enum Origin {
@@ -64,13 +76,7 @@ public final class CaptureLayouts {
      * @param woven the lookup of the woven class, for modules that are not open to this one
      */
     public CaptureLayouts(MethodHandles.Lookup woven) {
-        this(woven, /* isAtomic= */ false);
-    }
-
-    /** Creates an empty cache. An atomic call may change durable state, so it rolls back every field that is saved. */
-    public CaptureLayouts(MethodHandles.Lookup woven, boolean isAtomic) {
         this.woven = woven;
-        this.isAtomic = isAtomic;
     }
 
     private static <V> ClassValue<V> cache(Function<Class<?>, V> how) {
@@ -96,6 +102,31 @@ public final class CaptureLayouts {
 
     Origin originOf(Class<?> type) {
         return origins.get(type);
+    }
+
+    /**
+     * Returns whether a transient field that holds an object is left alone: the object is a resource, a lock, a bean, an
+     * ephemeral object, or a library's thread-safe one.
+     */
+    public boolean isService(@Nullable Object object) {
+        if (object == null) {
+            return false;
+        }
+        Origin origin = originOf(object.getClass());
+        return resources.get(object.getClass())
+                || origin == Origin.METER
+                || (origin != Origin.JDK && !(object instanceof Tracked) && Host.isComponent(object))
+                || (origin != Origin.JDK && origin != Origin.APPLICATION && ThreadSafety.isThreadSafe(object));
+    }
+
+    private static boolean isResource(Class<?> type) {
+        boolean isContainer = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+        boolean isActive = Stream.of(AutoCloseable.class, Executor.class, Future.class, Thread.class, Timer.class,
+                        Process.class, Semaphore.class, CountDownLatch.class, ThreadLocal.class)
+                .anyMatch(each -> each.isAssignableFrom(type));
+        return (isActive && !isContainer)
+                || type.getName().startsWith("java.util.concurrent.locks.")
+                || (!TypeRules.isJdk(type) && Ephemerals.includes(type));
     }
 
     private Origin findOrigin(Class<?> type) {
@@ -172,15 +203,28 @@ public final class CaptureLayouts {
                     .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
             hasUnwovenSubclass |= !logged.woven();
-            List<Field> transients = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> isTransientDataOfLibrary(field, type) && !logged.logs(field, isExtendedByUnwoven))
-                    .toList();
+            List<Field> transients = new ArrayList<>(0);
+            List<Field> unsaved = new ArrayList<>(0);
+            // The transient fields of Reknit's own classes, such as tracked collections, are their bookkeeping.
+            for (Field field : each.getName().startsWith(RUNTIME) ? new Field[0] : each.getDeclaredFields()) {
+                FieldRole role = Libraries.role(field, type);
+                if (role.isRolledBack() && role != FieldRole.PLAIN && !logged.logs(field, isExtendedByUnwoven)) {
+                    if (!role.isOnlyRolledBack() && !isOfApplication(each)) {
+                        transients.add(field);
+                    } else if (logged.isOpen(field) || isExtendedByUnwoven) { // Barriers log the others.
+                        unsaved.add(field);
+                    }
+                }
+            }
             try {
                 if (!fields.isEmpty()) {
                     codecs.add(FieldsCodec.of(lookupIn(each), fields, /* isTransient= */ false));
                 }
                 if (!transients.isEmpty()) {
                     codecs.add(FieldsCodec.of(lookupIn(each), transients, /* isTransient= */ true));
+                }
+                if (!unsaved.isEmpty()) {
+                    codecs.add(FieldsCodec.ofUnsaved(lookupIn(each), unsaved, this::isService));
                 }
             } catch (IllegalAccessException closed) {
                 return CaptureLayout.refused(closedTo(each));
@@ -199,21 +243,10 @@ public final class CaptureLayouts {
         return new CaptureLayout(List.copyOf(codecs), null);
     }
 
-    /**
-     * Returns whether a field is no state by its declaration, but is in an object of this type, because a library may
-     * keep data in transient fields. A class that was compiled with the application is no library here.
-     */
-    private boolean isTransientDataOfLibrary(Field field, Class<?> type) {
-        return !FollowedFields.isState(field)
-                && FollowedFields.isStateOf(type, field)
-                && !Libraries.isCompiledWith(
-                        field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic);
-    }
-
     /** Returns whether the user can annotate the fields of a class. */
     boolean isOfApplication(Class<?> type) {
         return !Libraries.isLibrary(type)
-                || Libraries.isCompiledWith(type, woven.lookupClass(), /* byPackage= */ false);
+                || Libraries.isCompiledWith(type, woven.lookupClass());
     }
 
     private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {

@@ -153,7 +153,7 @@ public final class GraphSnapshot extends Several {
     @Override
     public void forEachChanged(Consumer<Object> to) {
         UndoLog.apart(() -> Stream.concat(independent.stream(), dependent.stream())
-                .filter(each -> !each.isUnchanged())
+                .filter(each -> !each.isUnsaved() && !each.isUnchanged())
                 .forEach(each -> to.accept(each.object())));
     }
 

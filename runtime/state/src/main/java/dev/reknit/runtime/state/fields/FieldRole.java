@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether a field is state, and why. {@link #of} decides that for the weaver and the runtime.
  *
- * <p>In a woven class, {@code transient} excludes a field from the state. A library also uses it for contents that it
- * serializes by other means, such as the table of a map. So if an unwoven class is involved, a transient field is
- * rolled back, unless default serialization would drop it too. The constants from {@code UNSERIALIZED} on distinguish
- * these cases.
+ * <p>A {@code transient} field is rolled back. In a woven class, it is not saved. A library also uses it for contents
+ * that it serializes by other means, such as the table of a map. So if an unwoven class is involved, the field may be
+ * saved, unless default serialization would drop it too. The constants from {@code UNSERIALIZED} on distinguish these
+ * cases.
  */
 public enum FieldRole {
     STATIC(/* isRolledBack= */ false, /* isSaved= */ false, "static"),
@@ -17,8 +17,8 @@ public enum FieldRole {
     EPHEMERAL(false, false, "@Ephemeral"),
     POOL(false, false, "@Redundant"),
     PLAIN(true, true, "not transient"),
-    TRANSIENT(false, false, "transient in a woven class"),
-    UNSERIALIZED(false, false, "transient, and omitted by default serialization"),
+    TRANSIENT(true, false, "transient in a woven class"),
+    UNSERIALIZED(true, false, "transient, and omitted by default serialization"),
     INHERITED(true, false, "transient in the woven superclass of an unwoven class"),
     UNWOVEN(true, true, "transient in an unwoven class that is not Serializable"),
     LISTED(true, true, "transient, but in serialPersistentFields"),
@@ -100,6 +100,11 @@ public enum FieldRole {
 
     public boolean isRolledBack() {
         return isRolledBack;
+    }
+
+    /** Returns whether the field is rolled back, but belongs to no saved or serialized form, as is true of a cache. */
+    public boolean isOnlyRolledBack() {
+        return this == TRANSIENT || this == UNSERIALIZED;
     }
 
     /** Returns whether the field is stored if its object is saved field by field. */

@@ -99,10 +99,8 @@ public final class RollbackTrial {
             difference = new AssertionError(
                     site + " is not rolled back: " + found.path() + " is " + found.actual()
                             + " after the rollback, but was " + found.expected() + " before the call. If no other code"
-                            + " uses this state during the call, annotate the class with @OwnsState. If the agent's"
-                            + " option state selects a library, use the option library instead. For a library's"
-                            + " transient field, weave that library. If the field is not state,"
-                            + " mark it @Ephemeral",
+                            + " uses this state during the call, annotate the class with @OwnsState. If the field is"
+                            + " not state, mark it @Ephemeral",
                     cause);
         }
     }

@@ -1,0 +1,136 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.state.copy.CaptureLayouts;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The barriers for transient fields, which are rolled back but not saved. Their entries are apart from those of the
+ * saved fields: they make no object dirty, and the hash of a command omits them, because a replay finds other values in
+ * such fields. The same holds for a collection that is created for a transient field.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+public final class TransientLog {
+    static final Undo FIELD = new FieldUndo();
+
+    private TransientLog() {}
+
+    /** Marks a collection that was created for a transient field. */
+    public static void created(@Nullable Object collection) {
+        if (collection instanceof TrackedCollection && collection instanceof Marked marked) {
+            marked.reknit$mark(Keeper.OF_TRANSIENT);
+        }
+    }
+
+    /** Returns whether an object is such a collection, and has not been saved as part of other state since. */
+    public static boolean isUnsaved(@Nullable Object object) {
+        return object instanceof Marked marked && marked.reknit$mark() == Keeper.OF_TRANSIENT;
+    }
+
+    /** Called after a read of a transient field. Copies the value if it is untracked data. */
+    public static void read(Object holder, @Nullable Object value, @Nullable UndoLog log) {
+        if (log != null && value != null && holder instanceof Marked) {
+            log.scopes().innermost().reachTransient(holder, value);
+        }
+    }
+
+    /** Called before a write to a transient field of a reference type. {@code owner} declares or inherits the field. */
+    public static void write(Object holder, @Nullable Object old, Class<?> owner, String name, @Nullable UndoLog log) {
+        write(holder, old, /* bits= */ 0, owner, name, log);
+    }
+
+    /** Like {@link #write(Object, Object, Class, String, UndoLog)}, for the bits of a primitive. */
+    public static void write(Object holder, long old, Class<?> owner, String name, @Nullable UndoLog log) {
+        write(holder, /* reference= */ null, old, owner, name, log);
+    }
+
+    private static void write(
+            Object holder, @Nullable Object reference, long bits, Class<?> owner, String name, @Nullable UndoLog log) {
+        if (log != null && holder instanceof Marked marked && !log.births.isNewElseNote(marked)) {
+            log.begin(/* moreReferences= */ 4, /* moreNumbers= */ 1);
+            log.put(reference);
+            log.put(name);
+            log.put(owner);
+            log.put(holder);
+            log.put(bits);
+            log.endChange(FIELD);
+        }
+    }
+
+    /**
+     * Sets whether the rollbacks of this thread leave transient fields as they are, and returns the former setting. A
+     * command that was logged under that rule must be replayed under it.
+     */
+    public static boolean keep(boolean keeps) {
+        OpenScopes scopes = UndoLog.ofThread().scopes();
+        boolean before = scopes.keepsTransients;
+        scopes.keepsTransients = keeps;
+        return before;
+    }
+
+    private static final class FieldUndo extends Undo {
+        @Override
+        protected void undo(UndoLog log) throws ReflectiveOperationException {
+            Object holder = Objects.requireNonNull(log.takeReference());
+            Class<?> owner = (Class<?>) Objects.requireNonNull(log.takeReference());
+            Field field = find(owner, (String) Objects.requireNonNull(log.takeReference()));
+            Object old = log.takeReference();
+            CaptureLayouts layouts = log.scopes().innermost().layouts();
+            if (field.getType().isPrimitive()) {
+                field.set(holder, boxed(log.takeNumber(), field.getType()));
+            } else if (!layouts.isService(old) && !layouts.isService(field.get(holder))) {
+                field.set(holder, old);
+            }
+        }
+
+        private static Field find(Class<?> owner, String name) throws NoSuchFieldException {
+            for (Class<?> each = owner; each != null; each = each.getSuperclass()) {
+                for (Field field : each.getDeclaredFields()) {
+                    if (field.getName().equals(name)) {
+                        OpenPackages.share(each);
+                        field.setAccessible(true);
+                        return field;
+                    }
+                }
+            }
+            throw new NoSuchFieldException(name);
+        }
+
+        private static Object boxed(long bits, Class<?> type) {
+            Object array = Array.newInstance(type, 1);
+            ArrayLog.set(array, 0, /* reference= */ null, bits);
+            return Array.get(array, 0);
+        }
+
+        @Override
+        protected boolean isIn(Digested which) {
+            return false;
+        }
+
+        @Override
+        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
+            return last;
+        }
+
+        @Override
+        protected Object location(UndoLog log) {
+            log.takeReference();
+            return List.of(Objects.requireNonNull(log.takeReference()), Objects.requireNonNull(log.takeReference()));
+        }
+
+        @Override
+        protected Undo repeatsAs() {
+            return this;
+        }
+
+        @Override
+        public String toString() {
+            return "a transient field";
+        }
+    }
+}
