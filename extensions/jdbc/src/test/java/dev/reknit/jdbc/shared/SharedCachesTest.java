@@ -110,7 +110,7 @@ class SharedCachesTest {
     }
 
     @Test
-    void rollback_withAfterRecovery_keepsTheParts_andNamesTheIndex() {
+    void rollback_withAfterRecovery_keepsTheParts_andRestoresTheIndex() {
         Customer indexed = one.customer(WovenClasses.load("IndexedCustomer"), "ann");
         indexed.move(indexed.home(), "Hull");
         Object office = indexed.office();
@@ -118,7 +118,7 @@ class SharedCachesTest {
         rollBack(indexed, () -> indexed.move(indexed.home(), "Ely"));
 
         assertThat(indexed.office()).isSameAs(office);
-        assertThat(one.warnings()).last().asString().contains("SHARED_FIELD_NOT_RESET", "IndexedCustomer.cities");
+        assertThat(one.warnings()).noneMatch(each -> each.contains("IndexedCustomer.cities"));
 
         other.customer(WovenClasses.load("IndexedCustomer"), "ann").open("Bath");
         assertThat(((IntSupplier) indexed).getAsInt()).isEqualTo(1);

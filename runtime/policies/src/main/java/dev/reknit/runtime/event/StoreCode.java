@@ -80,7 +80,7 @@ public enum StoreCode implements Condition {
             WARN, "edit outside of calls can be lost, or survive a rollback", "object part", "use shared = exact"),
     SHARED_FIELD_NOT_RESET(
             WARN,
-            "transient field keeps its contents after a rollback or a change of another process",
+            "transient field keeps its contents after a change of another process",
             "field",
             "create a cache at its first use, and set it to null at each change; mark any other field @Ephemeral"),
     SHARED_OBJECT_OWNED(

@@ -23,13 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a {@link LogScope} that holds copies of the objects whose changes write no entries to the undo log. It is
- * a superclass, so that a scope remains one object. There are three kinds of copies, each with its section below:
+ * a superclass, so that a scope remains one object. There are two kinds of copies, each with its section below:
  *
  * <ul>
  *   <li><i>Snapshots</i> of untracked objects, which cannot log their changes. They are taken when the scope opens, if
  *       the receiver refers to the objects directly, or else on first access.
  *   <li>{@linkplain ScopeTouches <i>Touches</i>}: copies of objects that are passed to code without write barriers.
- *   <li>{@linkplain ScopeCaches <i>Caches</i>}: the transient fields of objects in a shared store.
  * </ul>
  *
  * <p>As the scope opens, {@link #copyRoots} takes snapshots, and for an atomic call also {@link #copyAtomicArguments}.
@@ -74,10 +73,6 @@ abstract class CopyingScope extends Scope {
 
     /** Held weakly, so that later calls reuse arrays of any size, until a garbage collection frees them. */
     private @Nullable WeakReference<EntityCopies> spareEntityCopies;
-
-    /** Null until needed. */
-    @Nullable
-    ScopeCaches caches;
 
     /** Checks a rollback against deep copies; null except in verification mode and in a {@code RollbackTrial}. */
     @Nullable
@@ -483,21 +478,5 @@ abstract class CopyingScope extends Scope {
                 UndoLog.resume(paused);
             }
         }
-    }
-
-    // ---- caches
-
-    /** Saves the transient fields of objects in a shared store, if the outermost call uses one. */
-    void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        if (log.completion != null) { // Set only by a shared store.
-            caches().capture(self, arguments);
-        }
-    }
-
-    ScopeCaches caches() {
-        if (caches == null) {
-            caches = new ScopeCaches();
-        }
-        return caches;
     }
 }

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *       the parameters that were searched for them, and {@code opening} is set during the first copies.
  *   <li>{@code touches} has the copies of objects that were passed to code without write barriers. To <i>report</i> a
  *       touch is to add an entry for its object if that has changed, so that the commit finds the change.
- *   <li>{@code caches} has the transient fields of objects in a shared store.
  * </ul>
  *
  * <p>The sections of this class follow the life of a scope:
@@ -151,7 +150,6 @@ public final class LogScope extends CopyingScope {
             if (lock == null && arguments != null) { // An atomic call.
                 copyAtomicArguments(self, arguments);
             }
-            captureCaches(self, arguments);
             return this;
         } catch (Throwable failure) {
             end();
@@ -508,13 +506,10 @@ public final class LogScope extends CopyingScope {
                 handOverRestored(snapshots, copiedObjects);
             }
         }
-        // Third, update what was derived from the undone changes: the journal, caches, and shared stores.
+        // Third, update what was derived from the undone changes: the journal and shared stores.
         compensating.forEach(Runnable::run);
-        if (caches != null) {
-            caches.rolledBack(restored > 0);
-        }
         if (restored > 0 && log.completion != null) {
-            log.completion.rolledBack(this::isUnusedByEnclosingCalls);
+            log.completion.rolledBack();
         }
     }
 
@@ -541,16 +536,6 @@ public final class LogScope extends CopyingScope {
             // Keep an unreported touch only for an object whose copy handOverRestored() may pass on.
             touches().retainReportedAnd(Objects.requireNonNullElse(copiedObjects, Collections.emptySet()));
         }
-    }
-
-    /** Returns whether this scope is nested, and no enclosing call has the object as its receiver. */
-    private boolean isUnusedByEnclosingCalls(Object object) {
-        for (int i = 0; i < depth; i++) {
-            if (log.scope(i).self == object) {
-                return false;
-            }
-        }
-        return depth > 0;
     }
 
     // ---- closing
@@ -602,9 +587,6 @@ public final class LogScope extends CopyingScope {
             LogScope outer = log.scope(depth - 1);
             if (touches != null) {
                 outer.touches().adopt(touches);
-            }
-            if (caches != null) {
-                caches.end(outer.caches());
             }
             compensations.end(outer.compensations);
             log.threads.handedOver(depth);
@@ -666,9 +648,6 @@ public final class LogScope extends CopyingScope {
         InstanceLock held = lock;
         if (touches != null) { // With G1, even a store of null has a barrier.
             touches = null;
-        }
-        if (caches != null) {
-            caches.end(null);
         }
         compensations.end(null);
         plan = null;

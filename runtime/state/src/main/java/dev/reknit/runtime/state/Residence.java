@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,19 +72,6 @@ public interface Residence {
         return false;
     }
 
-    /** Saves the object's transient fields, and returns the task by which a rollback restores them; null if none. */
-    default @Nullable Runnable captureCaches() {
-        return null;
-    }
-
-    /** Saves the transient fields of a newly locked object, for a rollback of the innermost open call, if any. */
-    static void captureInOpenCall(Residence object) {
-        UndoLog log = UndoLog.ofThread();
-        if (log.depth() > 0) {
-            log.scope(log.depth() - 1).caches().capture(object);
-        }
-    }
-
     /**
      * Has a check run before the writes to a keeper's tracked parts, for as long as the caller refers to it.
      *
@@ -149,13 +135,8 @@ public interface Residence {
          */
         default void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {}
 
-        /**
-         * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.
-         *
-         * @param isIdle tests whether no call that is still running has an object as its receiver. It is false for all
-         *     objects if the outermost call was rolled back
-         */
-        default void rolledBack(Predicate<Object> isIdle) {}
+        /** Notes that changes were rolled back, possibly only those of a nested call or since a savepoint. */
+        default void rolledBack() {}
 
         /**
          * Completes the call, after its last scope has closed. Throws only if the call was not rolled back and its

@@ -51,7 +51,6 @@ final class ScopeSavepoint implements UndoPoint {
                 actsFor = call.actsFor();
                 if (call.receiver() != null) {
                     own.copyRoots(Objects.requireNonNull(call.plan), call.receiver(), null);
-                    own.captureCaches(call.receiver(), null);
                 }
             }
         } finally {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +66,6 @@ public final class ForeignChanges {
 
     /** The thread that is applying a record, whose writes are not tracked; null if there is none. */
     private @Nullable Thread applying;
-
-    /**
-     * Lets a shared object learn of new parts without searching its state again. Set by {@link #observe}, and cleared
-     * by {@link #forgetParts}.
-     */
-    private @Nullable Consumer<Object> observer;
 
     /**
      * The journal position from which all states mean the same part by the same number. Each file and whole record
@@ -382,15 +375,6 @@ public final class ForeignChanges {
         return patch.classes();
     }
 
-    /** Has an observer receive the parts of each later record, until a file or the whole state is written. */
-    public void observe(Consumer<Object> parts) {
-        observer = parts;
-    }
-
-    public @Nullable Consumer<Object> observer() {
-        return observer;
-    }
-
     // ---- callbacks of UnsavedState
 
     /** Called by any thread. */
@@ -406,9 +390,6 @@ public final class ForeignChanges {
     /** Notes that a record or file has a part, whichever process wrote it. */
     private void noteWritten(Object part) {
         highestWritten = Math.max(highestWritten, state.table().number(part));
-        if (observer != null) {
-            observer.accept(part);
-        }
     }
 
     void appended(EncodedCheckpoint record) {
@@ -427,7 +408,6 @@ public final class ForeignChanges {
 
     /** Releases the parts that may have left the state. */
     void forgetParts() {
-        observer = null;
         patch.forgetObjects();
     }
 }

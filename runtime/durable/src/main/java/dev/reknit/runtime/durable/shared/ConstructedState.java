@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.Settling;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,10 +45,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #constructorReturned} reads them again after it.
  *   <li>{@link #factoryReturned} adopts only the values that have changed since the second step.
  * </ol>
- *
- * <p><b>After a rollback,</b> the possible caches of the object and its kept parts return to their values before the
- * call ({@link #captureCaches}), since they may hold services. For other parts those values are unknown, so
- * {@link #resetAfterRollback} resets some fields, and reports those that may be stale.
  */
 final class ConstructedState {
     private final Object self;
@@ -59,9 +53,6 @@ final class ConstructedState {
     /** The non-final unsaved fields of the object, and of the parts that its constructor has created. */
     @GuardedBy("this")
     private final Map<Object, List<Slot>> slots = new IdentityHashMap<>(1);
-
-    /** The slots of the object and its kept parts that may be caches. Each call captures their current values. */
-    private final List<Slot> capturedSlots = new ArrayList<>(0);
 
     /** Whether the constructor has returned, and the factory has not. */
     @GuardedBy("this")
@@ -103,18 +94,6 @@ final class ConstructedState {
         }
     }
 
-    /** The value that a field had before a call. */
-    private record ValueBeforeCall(
-            Field field, Object holder, @Nullable Object value) {
-        static ValueBeforeCall of(Slot slot) {
-            return new ValueBeforeCall(slot.field, slot.holder, Instances.get(slot.field, slot.holder));
-        }
-
-        void restore() {
-            Instances.set(field, holder, value);
-        }
-    }
-
     ConstructedState(DurableObject durable, Object self) {
         this.self = self;
         this.types = durable.context().types();
@@ -122,12 +101,6 @@ final class ConstructedState {
             for (Field each : UnsavedFields.of(part.getClass()).resettable()) {
                 slots.computeIfAbsent(part, any -> new ArrayList<>()).add(new Slot(each, part));
             }
-        }
-        if (!slots.isEmpty()) {
-            for (Object part : keptParts()) {
-                capturedSlots.addAll(slots.getOrDefault(part, List.of()));
-            }
-            capturedSlots.removeIf(each -> !UnsavedFields.mayBeCache(each.field));
         }
         this.constructedImage = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
     }
@@ -178,88 +151,6 @@ final class ConstructedState {
             UnsavedFields.of(part.getClass()).resetAsRecovered(part, types, selected);
         } else {
             known.stream().filter(each -> selected.test(each.field)).forEach(Slot::reset);
-        }
-    }
-
-    // ---- after a rollback
-
-    /**
-     * Returns a task that gives the {@link #capturedSlots} their current values again; null if there are none.
-     */
-    @Nullable
-    Runnable captureCaches() {
-        if (capturedSlots.isEmpty()) {
-            return null;
-        }
-        List<ValueBeforeCall> values =
-                capturedSlots.stream().map(ValueBeforeCall::of).toList();
-        return () -> values.forEach(ValueBeforeCall::restore);
-    }
-
-    /**
-     * Handles the parts that calls do not capture, because there may be any number of them. Their transient fields that
-     * hold immutable values return to their initial values, unless a class of the state has {@code @AfterRecovery}
-     * methods. Fields that still hold a mutable object are reported.
-     *
-     * @param notReset receives the names of the fields that may be stale
-     */
-    void resetAfterRollback(UnsavedState state, Consumer<String> notReset) {
-        List<Class<?>> savedClasses = classesSavedByField(state);
-        Predicate<Object> isPart = state.table()::isKnown;
-        Set<Field> stale = new LinkedHashSet<>();
-        Consumer<Field> toStale = stale::add;
-        UnsavedFields.of(self.getClass()).reportMutable(self, isPart, toStale);
-        boolean mayPartsHaveCaches = savedClasses.stream()
-                .anyMatch(
-                        each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache());
-        if (mayPartsHaveCaches) {
-            resetCachesOfParts(state, savedClasses, isPart, toStale);
-        }
-        stale.forEach(each -> notReset.accept(UnsavedFields.name(each)));
-    }
-
-    /** Returns the classes of the parts that are saved field by field. */
-    private static List<Class<?>> classesSavedByField(UnsavedState state) {
-        return ObjectCopy.foreignChanges(state).classes();
-    }
-
-    private void resetCachesOfParts(
-            UnsavedState state, List<Class<?>> savedClasses, Predicate<Object> isPart, Consumer<Field> toStale) {
-        boolean hasAfterRecovery =
-                hasAfterRecovery(self.getClass()) || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
-        // The task of captureCaches restores the fields of these parts.
-        Set<Object> capturedParts = Collections.newSetFromMap(new IdentityHashMap<>());
-        capturedSlots.forEach(each -> capturedParts.add(each.holder));
-        forEachPartThatMayCache(state, part -> {
-            UnsavedFields fields = UnsavedFields.of(part.getClass());
-            if (!capturedParts.contains(part)) {
-                if (hasAfterRecovery) {
-                    fields.reportAll(toStale); // Only a recovery would set them again.
-                } else {
-                    // Resetting a flag such as "dirty" must not make an outdated collection look valid.
-                    fields.dropCollectionBesideFlag(part, types, isPart);
-                    resetImmutableCaches(part, fields);
-                }
-            }
-            fields.reportMutable(part, isPart, toStale);
-        });
-    }
-
-    private void forEachPartThatMayCache(UnsavedState state, Consumer<Object> action) {
-        if (state.pending().hasUnlogged() || state.pending().mayHaveNewParts()) {
-            // No record shows the parts that were added outside of calls.
-            allParts(self).stream().filter(each -> each != self).forEach(action);
-        } else {
-            CachingParts.of(state, self).forEach(action);
-        }
-    }
-
-    /** Resets the possible caches of a part that hold an immutable value, such as a total. */
-    private synchronized void resetImmutableCaches(Object part, UnsavedFields fields) {
-        if (slots.containsKey(part)) {
-            resetToConstructed(part, field -> UnsavedFields.mayBeCache(field) && UnsavedFields.holdsValue(field, part));
-        } else {
-            fields.resetImmutableCaches(part, types); // The part was added later, and has no constructed values.
         }
     }
 

@@ -143,7 +143,7 @@ final class ObjectCopy {
      */
     private @Nullable Object unsavedResult;
 
-    /** Whether the running call has rolled back changes, which a cache may still reflect. */
+    /** Whether the running call has rolled back changes. */
     private boolean hasRolledBack;
 
     // ---- for postponing checkpoints
@@ -609,27 +609,8 @@ final class ObjectCopy {
         }
     }
 
-    /** As {@link ConstructedState#captureCaches}. The task has no effect once the call has unlocked the object. */
-    @Nullable
-    Runnable captureCaches() {
-        Runnable restoring = constructed.captureCaches();
-        if (restoring == null) {
-            return null;
-        }
-        long changesOfCall = changes();
-        return () -> {
-            if (changes() == changesOfCall) {
-                restoring.run();
-            }
-        };
-    }
-
-    /** @param isIdle whether no method of the object is running, which could rely on its unsaved fields */
-    void rolledBack(boolean isIdle) {
+    void rolledBack() {
         hasRolledBack = true;
-        if (isIdle) {
-            boolean unused = resetCaches(); // endCall tries again, and handles a failure.
-        }
     }
 
     /** Ends the changes of a call, after its commit or rollback. */
@@ -640,27 +621,10 @@ final class ObjectCopy {
             if (exact != null && (image.isDiscarded() || (hasRolledBack && !isSaved(durable)))) {
                 exact.acceptChanges();
             }
-            boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
-            if (mayHaveStaleCaches) {
-                boolean isReset = resetCaches();
-                if (!isReset) {
-                    image.discard();
-                }
-            }
         } finally {
             unsavedResult = null;
             hasRolledBack = false;
             endChanges();
-        }
-    }
-
-    /** Returns false if the object has to be reloaded instead. */
-    private boolean resetCaches() {
-        try {
-            constructed.resetAfterRollback(durable.unsaved(), home::reportNotReset);
-            return true;
-        } catch (RuntimeException | VirtualMachineError unfinished) {
-            return false; // The rollback has to end. The reload reports a failure that persists.
         }
     }
 

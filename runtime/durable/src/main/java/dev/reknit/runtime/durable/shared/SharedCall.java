@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -182,8 +181,8 @@ final class SharedCall implements Residence.Completion {
     }
 
     @Override
-    public void rolledBack(Predicate<Object> isIdle) {
-        objects().forEach(each -> each.copy().rolledBack(isIdle.test(each.object())));
+    public void rolledBack() {
+        objects().forEach(each -> each.copy().rolledBack());
     }
 
     @Override

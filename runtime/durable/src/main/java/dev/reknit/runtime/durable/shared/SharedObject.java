@@ -140,8 +140,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             takeLock.run(); // The call may read, and is rejected if it writes.
         } else {
             lockAndUpdate(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
-            // If an enclosing call is rolled back, it must restore this object's transient fields too.
-            Residence.captureInOpenCall(this);
         }
         if (!isRetained()) {
             copy.closeIfClosing();
@@ -306,11 +304,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private boolean isBetweenCalls() {
         HeldLocks unit = HeldLocks.current();
         return unit != null && isRetained() && unit.isBetweenCalls();
-    }
-
-    @Override
-    public @Nullable Runnable captureCaches() {
-        return isRetained() ? copy.captureCaches() : null;
     }
 
     @Override

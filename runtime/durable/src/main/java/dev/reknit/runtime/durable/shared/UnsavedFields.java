@@ -12,13 +12,11 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -32,14 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ConstructedState} knows the initial values of the parts that the object's constructor has created. For
  * parts that were added later, this class takes them from a <i>prototype</i>: an empty instance that is created as
  * recovery would create it. Only a <i>value</i> is copied from there, which is null or an immutable object that is not
- * compared by identity. There are two occasions:
- *
- * <ul>
- *   <li>Before a reload, {@link #resetAsRecovered} resets the selected fields, whatever they hold now.
- *   <li>After a rollback, {@link #dropCollectionBesideFlag} and then {@link #resetImmutableCaches} reset only the
- *       fields that hold plain data. {@link #reportMutable} names the fields that may thus stay stale. If only
- *       {@code @AfterRecovery} methods could rebuild the fields, none is reset, and {@link #reportAll} names them.
- * </ul>
+ * compared by identity. Before a reload, {@link #resetAsRecovered} resets the selected fields, whatever they hold now.
  */
 final class UnsavedFields {
     /** The classes whose unsaved fields do not depend on the state. */
@@ -63,9 +54,6 @@ final class UnsavedFields {
 
     /** An instance as recovery creates it; null until it is needed. */
     private volatile @Nullable Object prototype;
-
-    /** The values of the {@link #possibleCaches} fields in that instance. */
-    private volatile @Nullable Object @Nullable [] initialValues;
 
     private UnsavedFields(Class<?> type) {
         this.type = type;
@@ -141,75 +129,6 @@ final class UnsavedFields {
         }
     }
 
-    /**
-     * Handles a part whose only transient fields are a lazily created collection and a flag, such as {@code List<Item>
-     * sorted} and {@code boolean dirty}. Resetting only the flag could make an outdated collection look valid. So if
-     * the flag is about to be reset, the collection returns to null, as in a recovered part. It is kept if it has
-     * anything but values and parts, since that may be a listener.
-     */
-    void dropCollectionBesideFlag(Object part, StateTypes types, Predicate<Object> isPart) {
-        if (possibleCaches.size() != 2) {
-            return;
-        }
-        int flagIndex = possibleCaches.get(0).getType() == boolean.class ? 0 : 1;
-        int collectionIndex = 1 - flagIndex;
-        Field collectionField = possibleCaches.get(collectionIndex);
-        if (!(Instances.get(collectionField, part) instanceof Collection<?> elements
-                && Instances.get(possibleCaches.get(flagIndex), part) instanceof Boolean flag)) {
-            return;
-        }
-        if (flag.equals(initialValues(types)[flagIndex])) {
-            return; // The reset does not change the flag.
-        }
-        boolean isCreatedLazily = initialValues(types)[collectionIndex] == null;
-        if (isCreatedLazily
-                && resettable.containsAll(possibleCaches)
-                && elements.stream().allMatch(each -> isValueOrPart(each, part, isPart))) {
-            Instances.set(collectionField, part, null);
-        }
-    }
-
-    /** Returns whether an element is null, a value or a part, as opposed to a lambda or a durable object. */
-    private static boolean isValueOrPart(@Nullable Object element, Object part, Predicate<Object> isPart) {
-        return element == null
-                || (!InstanceLock.isDurable(element)
-                        && !element.getClass().isHidden()
-                        && (ResultKinds.isValue(element, part) || isPart.test(element)));
-    }
-
-    /** Gives the possible caches that hold a value, such as a total, the values of the prototype. */
-    void resetImmutableCaches(Object part, StateTypes types) {
-        for (int i = 0; i < possibleCaches.size(); i++) {
-            Field field = possibleCaches.get(i);
-            if (!Modifier.isFinal(field.getModifiers()) && holdsValue(field, part)) {
-                Object initial = initialValues(types)[i];
-                if (ResultKinds.isValue(initial, part)) {
-                    Instances.set(field, part, initial);
-                }
-            }
-        }
-    }
-
-    /** Returns whether a field is primitive, or holds an immutable value other than null. */
-    static boolean holdsValue(Field field, Object part) {
-        if (field.getType().isPrimitive()) {
-            return true;
-        }
-        Object value = Instances.get(field, part);
-        return value != null && !InstanceLock.isDurable(value) && ResultKinds.isValue(value, part);
-    }
-
-    private @Nullable Object[] initialValues(StateTypes types) {
-        @Nullable Object[] known = initialValues;
-        if (known == null) {
-            known = possibleCaches.stream()
-                    .map(each -> Instances.get(each, prototype(types)))
-                    .toArray();
-            initialValues = known;
-        }
-        return known;
-    }
-
     /** Recovers an instance from zero bytes, which stand for null, 0 and false in its final fields. */
     private Object prototype(StateTypes types) {
         Object known = prototype;
@@ -239,15 +158,6 @@ final class UnsavedFields {
                     && !ResultKinds.isValue(value, holder)
                     && !isPart.test(value)) {
                 to.accept(field);
-            }
-        }
-    }
-
-    /** Names the non-final transient fields. */
-    void reportAll(Consumer<Field> to) {
-        for (int i = 0; i < possibleCaches.size(); i++) {
-            if (!Modifier.isFinal(possibleCaches.get(i).getModifiers())) {
-                to.accept(possibleCaches.get(i));
             }
         }
     }
