@@ -20,6 +20,7 @@ public class Transients {
         private final List<Integer> prices = new ArrayList<>(List.of(5));
         private final transient Set<Integer> index = new HashSet<>(prices);
         private final transient Multimap<Boolean, Integer> byParity = ArrayListMultimap.create();
+        @OwnsState private final transient Multiset<Integer> counts = ConcurrentHashMultiset.create();
         private final transient StringBuilder text = new StringBuilder();
         private transient Integer total;
         private transient double mean;
@@ -39,6 +40,7 @@ public class Transients {
             prices.add(price);
             index.add(price);
             byParity.put(price % 2 == 0, price);
+            counts.add(price);
             text.append(price);
             total = null;
             sorted = null;
@@ -65,11 +67,11 @@ public class Transients {
 
         @Override
         public String toString() {
-            return List.of(total(), sorted(), index, byParity, text, sum, mean, isChanged, last, shown, printed) + "";
+            return List.of(total(), sorted(), index, byParity, counts, text, sum, mean, isChanged, last, shown, printed) + "";
         }
     }
 
-    static final String UNCHANGED = "[5, [5], [5], {}, , 0, 0.0, false, -, 0, 0]";
+    static final String UNCHANGED = "[5, [5], [5], {}, [], , 0, 0.0, false, -, 0, 0]";
     static final ThreadLocal<Map<String, Integer>> RATES = ThreadLocal.withInitial(() -> {
         Map<String, Integer> rates = new HashMap<>();
         rates.put("EUR", 1);
@@ -148,7 +150,7 @@ public class Transients {
         thrownBy(() -> cart.add(200));
         expect("filled caches", cart, UNCHANGED);
         cart.add(7);
-        expect("call that returns", cart, "[12, [5, 7], [5, 7], {false=[7]}, 7, 7, 6.0, true, +, 1, 1]");
+        expect("call that returns", cart, "[12, [5, 7], [5, 7], {false=[7]}, [7], 7, 7, 6.0, true, +, 1, 1]");
 
         Services services = new Services();
         for (int i = 0; i < 3; i++) expect("reported services", thrownBy(services::login).getSuppressed().length, 0);

@@ -118,7 +118,7 @@ class SharedCachesTest {
         rollBack(indexed, () -> indexed.move(indexed.home(), "Ely"));
 
         assertThat(indexed.office()).isSameAs(office);
-        assertThat(one.warnings()).noneMatch(each -> each.contains("IndexedCustomer.cities"));
+        assertThat(one.warnings()).noneMatch(each -> each.toString().contains("IndexedCustomer.cities"));
 
         other.customer(WovenClasses.load("IndexedCustomer"), "ann").open("Bath");
         assertThat(((IntSupplier) indexed).getAsInt()).isEqualTo(1);

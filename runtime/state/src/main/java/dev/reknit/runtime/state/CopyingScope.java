@@ -266,9 +266,9 @@ abstract class CopyingScope extends Scope {
         }
     }
 
-    /** Like {@link #reach}, for the value of a transient field. */
+    /** Like {@link #reach}, for the value of a transient field. That may be declared as data like any other. */
     void reachTransient(Object holder, Object value) {
-        readsTransient = true;
+        readsTransient = !CopyRules.isCopied(value) || !Declarations.isOwned(value, holder);
         try {
             UndoLog.reach(holder, value, log);
         } finally {

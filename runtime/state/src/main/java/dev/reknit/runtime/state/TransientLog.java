@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.OwnsState;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.state.copy.CaptureLayouts;
 import java.lang.reflect.Array;
@@ -83,7 +84,8 @@ public final class TransientLog {
             CaptureLayouts layouts = log.scopes().innermost().layouts();
             if (field.getType().isPrimitive()) {
                 field.set(holder, boxed(log.takeNumber(), field.getType()));
-            } else if (!layouts.isService(old) && !layouts.isService(field.get(holder))) {
+            } else if (field.isAnnotationPresent(OwnsState.class)
+                    || !(layouts.isService(old) || layouts.isService(field.get(holder)))) {
                 field.set(holder, old);
             }
         }

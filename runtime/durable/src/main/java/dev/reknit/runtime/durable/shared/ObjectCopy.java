@@ -320,16 +320,12 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    ForeignChanges foreignChanges() {
-        return foreignChanges(durable.unsaved());
-    }
-
     /**
-     * Returns the object that applies the records of other processes to a state, and creates it on first use. A part
+     * Returns the object that applies the records of other processes to the state, and creates it on first use. A part
      * with unsaved fields prevents that, unless its class is listed as {@link UnsavedFields#INDEPENDENT} of the state.
      */
-    static ForeignChanges foreignChanges(UnsavedState state) {
-        return state.foreign(UnsavedFields.INDEPENDENT);
+    ForeignChanges foreignChanges() {
+        return durable.unsaved().foreign(UnsavedFields.INDEPENDENT);
     }
 
     // ---- reloads

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.copy;
 
+import dev.reknit.OwnsState;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
@@ -212,7 +213,7 @@ public final class CaptureLayouts {
                     if (!role.isOnlyRolledBack() && !isOfApplication(each)) {
                         transients.add(field);
                     } else if (logged.isOpen(field) || isExtendedByUnwoven) { // Barriers log the others.
-                        unsaved.add(field);
+                        (field.isAnnotationPresent(OwnsState.class) ? transients : unsaved).add(field);
                     }
                 }
             }

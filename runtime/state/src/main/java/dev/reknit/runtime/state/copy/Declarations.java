@@ -96,6 +96,11 @@ public final class Declarations {
 
     private Declarations() {}
 
+    /** Returns whether an object is in a field of a holder that has {@link OwnsState}. */
+    public static boolean isOwned(Object object, Object holder) {
+        return find(HOLDERS.get(holder.getClass()).owned, holder, object) != null;
+    }
+
     /** Returns whether the class of an object, or one of its fields, has {@link OwnsState}. */
     public static boolean ownsAny(@Nullable Object object) {
         return object != null
@@ -121,7 +126,7 @@ public final class Declarations {
     static Verdict of(Object object, Capture.@Nullable Found referrer, @Nullable Object rootHolder, LogScope scope) {
         Object holder = referrer == null ? rootHolder : referrer.object();
         Verdict around = referrer == null ? max(ofCall(scope), within(holder)) : referrer.verdict();
-        if (holder != null && around != Verdict.INTERNAL && find(HOLDERS.get(holder.getClass()).owned, holder, object) != null) {
+        if (holder != null && around != Verdict.INTERNAL && isOwned(object, holder)) {
             return Verdict.OWNED;
         }
         Origin origin = scope.layouts().originOf(object.getClass());
