@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
  * search of the state shows whether it has an object. So the call copies each argument whose class the state declares,
  * and a rollback searches for those that have changed. The others keep their changes.
  *
- * <p>An instance serves one outermost call. A durable object knows its parts, and needs none.
+ * <p>An instance serves one outermost call at a time. A durable object knows its parts, and needs none.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ArgumentParts {
+    private static final int MAX_REUSED = 16;
+
     /** The objects that were copied only because an argument leads to them. */
     private final Set<Object> doubtful = newSet();
 
@@ -47,11 +49,23 @@ public final class ArgumentParts {
         }
         ArgumentParts parts = log.scopes().argumentParts;
         if (parts == null) {
-            parts = new ArgumentParts();
+            parts = log.scopes().spareArgumentParts != null ? log.scopes().spareArgumentParts : new ArgumentParts();
             log.scopes().argumentParts = parts;
         }
         parts.roots.add(receiver);
         scope.copyPossiblePart(argument).forEach(parts.doubtful::add);
+    }
+
+    /** Returns this instance for another call; null if it has grown, which would make each call clear large sets. */
+    @Nullable
+    ArgumentParts emptied() {
+        if (doubtful.size() + roots.size() > MAX_REUSED) {
+            return null;
+        }
+        doubtful.clear();
+        roots.clear();
+        outsideState.clear();
+        return this;
     }
 
     /** Finds the changed objects to which no state leads, before the rollback of a scope. */

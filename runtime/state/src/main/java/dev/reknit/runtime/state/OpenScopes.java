@@ -21,6 +21,9 @@ public final class OpenScopes {
     @Nullable
     ArgumentParts argumentParts;
 
+    @Nullable
+    ArgumentParts spareArgumentParts;
+
     /** See {@link TransientLog#keep}. */
     boolean keepsTransients;
 
@@ -47,6 +50,7 @@ public final class OpenScopes {
             libraryParts.clear();
         }
         if (argumentParts != null && depth == 0) {
+            spareArgumentParts = argumentParts.emptied();
             argumentParts = null;
         }
     }
