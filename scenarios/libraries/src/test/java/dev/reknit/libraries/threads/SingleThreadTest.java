@@ -21,8 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * On one thread, {@linkplain RandomClass random classes} print what they print with 0.1.0-M8, including the writes that
- * it does not undo. The exceptions are seed 134, where that release doubles an element of a synchronized list, and the
- * classes with a meter, which that release rolls back.
+ * it does not undo. The exceptions are seed 134, where that release doubles an element of a synchronized list, the
+ * classes with a meter, which that release rolls back, and those that pass a copied part as an argument, which it does
+ * not restore.
  *
  * <p>The resources hold a checksum of that output for each seed. After a change to the generator, run this test on that
  * release, and take {@code checksums.txt} from the directory of each setup. The property
