@@ -17,11 +17,11 @@ import java.time.temporal.ChronoUnit;
  * }</pre>
  *
  * <p>The state is everything reachable through the object's fields, except fields that are {@code static} or
- * {@link Ephemeral}. A {@code transient} field is rolled back unless it holds a service, but is not saved. Objects are restored in place, so references held elsewhere stay valid. Woven
- * classes, and the JDK collections that they create, record their changes in an undo log, so the cost of a call depends
- * on its changes and not on the size of the state. Immutable values are shared. Anything else is copied when the call
- * starts or first accesses it. A field that cannot be captured, such as a thread, stream or iterator, fails the build.
- * See {@code docs/state/checkpoint.md}.
+ * {@link Ephemeral}. A {@code transient} field is rolled back unless it holds a service, but is not saved. Objects are
+ * restored in place, so references held elsewhere stay valid. Woven classes, and the JDK collections that they create,
+ * record their changes in an undo log, so the cost of a call depends on its changes and not on the size of the state.
+ * Immutable values are shared. Anything else is copied when the call starts or first accesses it. A field that cannot
+ * be captured, such as a thread, stream or iterator, fails the build. See {@code docs/state/checkpoint.md}.
  *
  * <p>Every tracked change that the call makes on its own thread is rolled back, even in an argument or in the state of
  * another checkpointed object. Objects that the call has created keep their contents, and the writes of other threads

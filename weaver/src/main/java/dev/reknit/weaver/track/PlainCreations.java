@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the collections that are created for fields outside the state, as in {@code @Ephemeral List<String> log = new
  * ArrayList<>()}. Such a collection stays a plain JDK collection, so a rollback does not undo its changes. One for a
- * transient field is tracked, and marked as unsaved. The same scan finds the calls of {@code newKeySet} that {@link KeySets} must rewrite.
+ * transient field is tracked, and marked as unsaved. The same scan finds the calls of {@code newKeySet} that
+ * {@link KeySets} must rewrite.
  *
  * <p>{@link #in} scans a class, and identifies each {@code new} by its sequence number in the method. When the method
  * is rewritten, the visitor from {@link #around} counts in the same way.

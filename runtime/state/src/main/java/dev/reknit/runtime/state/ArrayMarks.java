@@ -61,7 +61,7 @@ public final class ArrayMarks {
 
     private int entryCount;
 
-    /** The newest arrays that were created while the log's stamp was {@code newIn}. A rollback need not restore them. */
+    /** The newest arrays created while the log's stamp was {@code newIn}. A rollback need not restore them. */
     private final @Nullable Object[] newest = new Object[MAX_NEW];
 
     private long newIn;

@@ -80,7 +80,7 @@ final class UnsavedFields {
         }
     }
 
-    /** Returns false for an unsaved field that Reknit sets, that has the contents of a library, or that is synthetic. */
+    /** Returns false for an unsaved field that Reknit sets, that has the contents of a library, or is synthetic. */
     private static boolean isMaintainedByApplication(Field field, FieldRole role) {
         return role.isLeftToApplication() && (role.isOnlyRolledBack() || !role.isRolledBack()) && !field.isSynthetic();
     }

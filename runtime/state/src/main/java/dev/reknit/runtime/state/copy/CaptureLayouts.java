@@ -106,8 +106,8 @@ public final class CaptureLayouts {
     }
 
     /**
-     * Returns whether a transient field that holds an object is left alone: the object is a resource, a lock, a bean, an
-     * ephemeral object, or a library's thread-safe one.
+     * Returns whether a transient field that holds an object is left alone: the object is a resource, a lock, a bean,
+     * an ephemeral object, or a library's thread-safe one.
      */
     public boolean isService(@Nullable Object object) {
         if (object == null) {
