@@ -36,7 +36,8 @@ record TrackingFindings(
         if (plan.durable() == null) {
             return List.of();
         }
-        List<TrackingDecisions.Failure> failures = tracking.outdatedPartProblems(plan.type(), classFile, nest, plans, plan.logsEffects());
+        List<TrackingDecisions.Failure> failures =
+                tracking.outdatedPartProblems(plan.type(), classFile, nest, plans, plan.logsEffects());
         return failures.stream().map(this::asProblem).toList();
     }
 

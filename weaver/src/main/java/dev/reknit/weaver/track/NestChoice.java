@@ -120,7 +120,15 @@ final class NestChoice {
                 .filter(each -> fields.mayReachUntracked(type, each))
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
-        return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, reachingUntracked, fields.copiedTransients(type));
+        return new TrackedClass(
+                type.name(),
+                superclass,
+                level,
+                logged,
+                copied,
+                uncertain,
+                reachingUntracked,
+                fields.copiedTransients(type));
     }
 
     /**

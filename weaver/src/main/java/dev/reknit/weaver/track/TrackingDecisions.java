@@ -328,9 +328,7 @@ public final class TrackingDecisions {
     /** Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods. */
     public List<ClassReport.Role> roles(ClassModel type, boolean isOwner) {
         return explanations.roles(
-                type,
-                isOwner ? StateTypes.of(type, index).declared() : Set.of(),
-                ownedTypes.libraries());
+                type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), ownedTypes.libraries());
     }
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */

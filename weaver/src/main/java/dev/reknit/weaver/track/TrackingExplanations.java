@@ -72,8 +72,7 @@ final class TrackingExplanations {
                 index.withSuperclasses(part).stream()
                         .flatMap(each -> each.fields().stream())
                         .forEach(each -> roles.add(new Role(
-                                part.binaryName() + '.' + each.name(),
-                                UnwovenHolder.role(each, part, index))));
+                                part.binaryName() + '.' + each.name(), UnwovenHolder.role(each, part, index))));
             }
         }
         roles.removeIf(each -> each.role() == FieldRole.STATIC || each.role() == FieldRole.GENERATED);

@@ -120,7 +120,8 @@ public record Declaration(
         Region region = (flags & HAS_REGION) == 0
                 ? null
                 : new Region(text(from), Locale.forLanguageTag(text(from)), Locale.forLanguageTag(text(from)));
-        return new Declaration(object, (flags & ANEW) != 0, name, key, methods, region, (flags & RESTORES_TRANSIENTS) != 0);
+        return new Declaration(
+                object, (flags & ANEW) != 0, name, key, methods, region, (flags & RESTORES_TRANSIENTS) != 0);
     }
 
     static void putText(ByteBuffer to, String text) {

@@ -152,7 +152,16 @@ public final class ObjectLog {
     }
 
     private void declareIdentity() {
-        declare(new Declaration(number, /* isAnew= */ true, name, key, List.of(), /* region= */ null, /* restoresTransients= */ false), NO_CLASSES);
+        declare(
+                new Declaration(
+                        number,
+                        /* isAnew= */ true,
+                        name,
+                        key,
+                        List.of(),
+                        /* region= */ null,
+                        /* restoresTransients= */ false),
+                NO_CLASSES);
         needsMethodDeclaration = true;
     }
 

@@ -146,10 +146,7 @@ public final class Births {
     }
 
     private boolean isUnloggedSince(long epoch, Marked object, long birth) {
-        return (birth & LOGGED) == 0
-                && isBornSince(epoch, birth)
-                && !isLasting(object)
-                && !isCalled(object);
+        return (birth & LOGGED) == 0 && isBornSince(epoch, birth) && !isLasting(object) && !isCalled(object);
     }
 
     public boolean isBornSince(long epoch, long birth) {

@@ -147,7 +147,8 @@ public final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     void write(Object object, @Nullable Object[] saved) throws Throwable {
         for (int i = 0; i < slots.length; i++) {
             MethodHandle setter = slots[i].setter();
-            if (setter != null && (stays == null || !isLeft((Object) slots[i].getter().invokeExact(object), saved[i]))) {
+            if (setter != null
+                    && (stays == null || !isLeft((Object) slots[i].getter().invokeExact(object), saved[i]))) {
                 setter.invokeExact(object, saved[i]);
             }
         }

@@ -317,7 +317,14 @@ public final class Capture implements Codec.References {
                 addOwned(target);
             }
             if (layout.refusal() == null) {
-                pending.add(new Found(target, at, layout, referrer, (byte) verdict.ordinal(), referrerIsOptional, referrerLeavesServices));
+                pending.add(new Found(
+                        target,
+                        at,
+                        layout,
+                        referrer,
+                        (byte) verdict.ordinal(),
+                        referrerIsOptional,
+                        referrerLeavesServices));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
                 addUnsaved(new Unsaved(target, at, reason, null));

@@ -122,8 +122,16 @@ public final class CaptureLayouts {
 
     private static boolean isResource(Class<?> type) {
         boolean isContainer = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
-        boolean isActive = Stream.of(AutoCloseable.class, Executor.class, Future.class, Thread.class, Timer.class,
-                        Process.class, Semaphore.class, CountDownLatch.class, ThreadLocal.class)
+        boolean isActive = Stream.of(
+                        AutoCloseable.class,
+                        Executor.class,
+                        Future.class,
+                        Thread.class,
+                        Timer.class,
+                        Process.class,
+                        Semaphore.class,
+                        CountDownLatch.class,
+                        ThreadLocal.class)
                 .anyMatch(each -> each.isAssignableFrom(type));
         return (isActive && !isContainer)
                 || type.getName().startsWith("java.util.concurrent.locks.")
@@ -246,8 +254,7 @@ public final class CaptureLayouts {
 
     /** Returns whether the user can annotate the fields of a class. */
     boolean isOfApplication(Class<?> type) {
-        return !Libraries.isLibrary(type)
-                || Libraries.isCompiledWith(type, woven.lookupClass());
+        return !Libraries.isLibrary(type) || Libraries.isCompiledWith(type, woven.lookupClass());
     }
 
     private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {

@@ -186,7 +186,8 @@ public final class Declarations {
                 return Verdict.OWNED;
             } else if (within(holder) != Verdict.OPEN) {
                 return within(holder);
-            } else if (field != null && scope.layouts().originOf(holder.getClass()).hasOwnFields()) {
+            } else if (field != null
+                    && scope.layouts().originOf(holder.getClass()).hasOwnFields()) {
                 Class<?> declarer = field.getDeclaringClass();
                 if (!scope.layouts().isOfApplication(declarer) || GeneratedClasses.bean(declarer) != declarer) {
                     return Verdict.INTERNAL;
@@ -228,8 +229,8 @@ public final class Declarations {
                 ? "An argument leads to a thread-safe " + type
                         + ". If that is data of this call alone, annotate the method's class with @OwnsState."
                         + " If it is a service, add this line to reknit.properties:\nreknit/ephemeral = " + type
-                : field.getDeclaringClass().getName() + "." + field.getName() + " leads to a thread-safe " + type
-                        + "; " + CapturableTypes.SERVICE_OR_DATA;
+                : field.getDeclaringClass().getName() + "." + field.getName() + " leads to a thread-safe " + type + "; "
+                        + CapturableTypes.SERVICE_OR_DATA;
         return new StateCaptureException(message, null);
     }
 
