@@ -9,6 +9,7 @@ import org.quartz.simpl.RAMJobStore;
 import org.quartz.spi.OperableTrigger;
 
 /** Replaces one trigger in Quartz's store. */
+@OwnsState
 public class Jobs {
     private final RAMJobStore store = new RAMJobStore();
 

@@ -30,7 +30,18 @@ public class Services {
         asked("in a library's list", ImmutableList.of(new Client()));
         asked("in the JDK's list", List.of(new Client()));
         asked("subclass", new Client() {});
-        asked("plain data", HashBasedTable.create());
+        asked("plain data", List.of(
+                HashBasedTable.create(ImmutableTable.of("a", "b", new Date())),
+                com.google.common.graph.GraphBuilder.directed().build(),
+                LinkedHashMultimap.create(ImmutableMultimap.of("a", "b")),
+                com.fasterxml.jackson.databind.node.JsonNodeFactory.instance.objectNode().put("a", 1),
+                com.google.protobuf.Value.newBuilder().setStringValue("a").build(),
+                org.joda.money.Money.parse("EUR 1"),
+                org.roaringbitmap.RoaringBitmap.bitmapOf(1),
+                new it.unimi.dsi.fastutil.ints.Int2IntOpenHashMap(),
+                new org.eclipse.collections.impl.map.mutable.UnifiedMap<>(),
+                new org.apache.commons.collections4.map.LRUMap<>(),
+                kotlin.LazyKt.lazy(() -> "a")));
         asked("counters in a library's map", ImmutableMap.of("a", new AtomicLong()));
 
         Clients clients = new Clients();

@@ -91,6 +91,7 @@ final class LibraryBuild {
         Matcher type = CREATED_TYPE.matcher(Files.readString(RESOURCES.resolve("libraries/" + subject + ".java")));
         String facade = Files.readString(RESOURCES.resolve("libraries/Facade.template"))
                 .replace("TYPE", type.results().findFirst().orElseThrow().group(1))
+                .replace("DECLARATION ", subject.equals("Quartz") ? "@OwnsState " : "")
                 .replace("NAME", subject);
         return Files.writeString(folder.resolve(subject + "Facade.java"), facade);
     }

@@ -28,7 +28,7 @@ class NamedLibrariesTest {
                 private transient List<String> history = new ArrayList<>();
                 private transient AtomicInteger additions = new AtomicInteger();
                 private transient InputStream source = new ByteArrayInputStream(new byte[1]);
-                public synchronized void add(String item) {
+                public void add(String item) {
                     if (size == items.length) items = Arrays.copyOf(items, 2 * size);
                     items[size++] = item;
                     history.add(item);

@@ -77,7 +77,7 @@ public final class TypeRules {
             java.lang.reflect.Proxy java.net.http.HttpClient javax.sql.DataSource
             java.util.logging.Logger java.lang.System$Logger org.slf4j.Logger org.slf4j.Marker
             org.apache.logging.log4j.Logger org.apache.commons.logging.Log org.jboss.logging.Logger
-            org.springframework.beans.factory.BeanFactory
+            org.springframework.beans.factory.BeanFactory org.springframework.beans.factory.ObjectProvider
             """);
         share(Reach.JDK, """
             java.util.concurrent.Executor java.util.concurrent.ThreadFactory

@@ -72,10 +72,12 @@ final class ArrayListUndo {
             int oldSize = (int) log.takeNumber();
             int index = (int) log.takeNumber();
             Object old = log.takeReference();
-            List<@Nullable Object> list = (List<@Nullable Object>) Objects.requireNonNull(log.takeReference());
+            TrackedArrayList<@Nullable Object> list =
+                    (TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference());
             if (list.size() < oldSize) {
                 list.add(index, old);
             }
+            list.rolledBack();
         }
 
         @Override
@@ -104,6 +106,7 @@ final class ArrayListUndo {
                     || Births.isTemporary(list, log)
                     || !UseLog.keepsOverwritten(list, log)) {
                 list.restoreEntry(from, before, oldSize);
+                list.rolledBack();
             }
         }
 

@@ -18,11 +18,16 @@ abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> i
      * The JDK's sublist. It adds and removes through the methods of the backing list ({@code owner}), which log the
      * change.
      */
-    final List<E> under;
+    List<E> under;
 
     SubListView(List<E> owner, List<E> under) {
         this.owner = owner;
         this.under = under;
+    }
+
+    /** Returns the JDK's sublist, which a subclass may have to renew. */
+    List<E> under() {
+        return under;
     }
 
     /** Returns the backing list's tracker, which copies returned elements that cannot log their own changes. */
@@ -30,59 +35,59 @@ abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> i
 
     @Override
     public int size() {
-        return under.size();
+        return under().size();
     }
 
     @Override
     public E get(int index) {
-        return elements().trackReturned(under.get(index));
+        return elements().trackReturned(under().get(index));
     }
 
     @Override
     public boolean contains(@Nullable Object o) {
-        return under.contains(o);
+        return under().contains(o);
     }
 
     @Override
     public int indexOf(@Nullable Object o) {
-        return under.indexOf(o);
+        return under().indexOf(o);
     }
 
     @Override
     public int lastIndexOf(@Nullable Object o) {
-        return under.lastIndexOf(o);
+        return under().lastIndexOf(o);
     }
 
     @Override
     public boolean equals(@Nullable Object o) {
-        return o == this || under.equals(o);
+        return o == this || under().equals(o);
     }
 
     @Override
     public int hashCode() {
-        return under.hashCode();
+        return under().hashCode();
     }
 
     @Override
     public @Nullable Object[] toArray() {
-        return elements().trackAllReturned(under.toArray());
+        return elements().trackAllReturned(under().toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
         trackAllReturned();
-        return under.toArray(a);
+        return under().toArray(a);
     }
 
     @Override
     public void forEach(Consumer<? super E> action) {
         trackAllReturned();
-        under.forEach(action);
+        under().forEach(action);
     }
 
     final void trackAllReturned() {
         if (elements().mayHoldUntracked()) {
-            elements().trackAllReturned(under.toArray());
+            elements().trackAllReturned(under().toArray());
         }
     }
 
@@ -93,31 +98,31 @@ abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> i
 
     @Override
     public ListIterator<E> listIterator(int index) {
-        return new ElementIterator<>(under.listIterator(index), elements());
+        return new ElementIterator<>(under().listIterator(index), elements());
     }
 
     @Override
     public Spliterator<E> spliterator() {
-        return new ElementSpliterator<>(under.spliterator(), elements(), owner);
+        return new ElementSpliterator<>(under().spliterator(), elements(), owner);
     }
 
     @Override
     public void add(int index, E element) {
-        under.add(index, element);
+        under().add(index, element);
     }
 
     @Override
     public E remove(int index) {
-        return under.remove(index);
+        return under().remove(index);
     }
 
     @Override
     public boolean addAll(Collection<? extends E> c) {
-        return under.addAll(c);
+        return under().addAll(c);
     }
 
     @Override
     public boolean addAll(int index, Collection<? extends E> c) {
-        return under.addAll(index, c);
+        return under().addAll(index, c);
     }
 }

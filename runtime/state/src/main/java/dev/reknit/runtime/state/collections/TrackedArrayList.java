@@ -49,6 +49,9 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private transient Elements elements = new Elements(this);
 
+    /** The {@code modCount} after the last rollback. */
+    private transient int rolledBackAt;
+
     /** Creates an empty list. */
     public TrackedArrayList() {}
 
@@ -136,7 +139,20 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public List<E> subList(int fromIndex, int toIndex) {
-        return new TrackedSubList<>(this, super.subList(fromIndex, toIndex), fromIndex);
+        return new TrackedSubList<>(this, /* parent= */ null, plainSubList(fromIndex, toIndex), fromIndex);
+    }
+
+    List<E> plainSubList(int fromIndex, int toIndex) {
+        return super.subList(fromIndex, toIndex);
+    }
+
+    /** Identifies the rollback that has made the last structural change; 0 if anything else has made it. */
+    int rollbackStamp() {
+        return modCount == rolledBackAt ? modCount : 0;
+    }
+
+    void rolledBack() {
+        rolledBackAt = modCount;
     }
 
     Elements elements() {

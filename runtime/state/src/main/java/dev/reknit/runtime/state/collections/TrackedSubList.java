@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sublist of a {@link TrackedArrayList}. It delegates to the JDK's sublist ({@code under}), which adds and removes
  * through the list's own, logging methods. Operations that write to the list's array directly are logged here.
+ *
+ * <p>A rollback of the list invalidates the JDK's sublist, which is then taken again. The numbers of elements before
+ * and after it give its range, since no change through the sublist alters them.
  */
 final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     private final TrackedArrayList<E> list;
@@ -19,10 +22,35 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     /** The index in the list at which this sublist begins. */
     private final int offset;
 
-    TrackedSubList(TrackedArrayList<E> list, List<E> under, int offset) {
+    /** The number of the list's elements after this sublist. */
+    private final int tail;
+
+    /** The sublist from which this one was taken; null if it was taken from the list. */
+    private final @Nullable TrackedSubList<E> parent;
+
+    /** The list's {@link TrackedArrayList#rollbackStamp} when {@code under} was taken. */
+    private int stamp;
+
+    TrackedSubList(TrackedArrayList<E> list, @Nullable TrackedSubList<E> parent, List<E> under, int offset) {
         super(list, under);
         this.list = list;
+        this.parent = parent;
         this.offset = offset;
+        this.tail = list.size() - offset - under.size();
+        this.stamp = list.rollbackStamp();
+    }
+
+    @Override
+    List<E> under() {
+        int now = list.rollbackStamp();
+        int end = list.size() - tail;
+        if (now != 0 && now != stamp && offset <= end) {
+            under = parent == null
+                    ? list.plainSubList(offset, end)
+                    : parent.under().subList(offset - parent.offset, end - parent.offset);
+            stamp = now;
+        }
+        return under;
     }
 
     // ---- reading
@@ -34,28 +62,28 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public List<E> subList(int fromIndex, int toIndex) {
-        return new TrackedSubList<>(list, under.subList(fromIndex, toIndex), offset + fromIndex);
+        return new TrackedSubList<>(list, this, under().subList(fromIndex, toIndex), offset + fromIndex);
     }
 
     // ---- changes that the list itself logs
 
     @Override
     public void clear() {
-        under.clear();
+        under().clear();
     }
 
     @Override
     protected void removeRange(int fromIndex, int toIndex) {
-        under.subList(fromIndex, toIndex).clear();
+        under().subList(fromIndex, toIndex).clear();
     }
 
     // ---- changes that the list does not log
 
     @Override
     public E set(int index, E element) {
-        list.elements().trackReturned(under.get(index));
+        list.elements().trackReturned(under().get(index));
         UndoLog log = list.saveElement(offset + index);
-        E old = under.set(index, list.given(element)); // given() notes whether the new element is untracked.
+        E old = under().set(index, list.given(element)); // given() notes whether the new element is untracked.
         list.reportWrite(log, offset + index, /* removed= */ 1, /* added= */ 1);
         return old;
     }
@@ -64,7 +92,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     public boolean removeAll(Collection<?> c) {
         UndoLog log = save();
         try {
-            return under.removeAll(c);
+            return under().removeAll(c);
         } finally {
             list.reportWrite(log);
         }
@@ -74,7 +102,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     public boolean retainAll(Collection<?> c) {
         UndoLog log = save();
         try {
-            return under.retainAll(c);
+            return under().retainAll(c);
         } finally {
             list.reportWrite(log);
         }
@@ -84,7 +112,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     public boolean removeIf(Predicate<? super E> filter) {
         UndoLog log = save();
         try {
-            return under.removeIf(filter);
+            return under().removeIf(filter);
         } finally {
             list.reportWrite(log);
         }
@@ -94,7 +122,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     public void sort(@Nullable Comparator<? super E> c) {
         UndoLog log = save();
         try {
-            under.sort(c);
+            under().sort(c);
         } finally {
             list.reportWrite(log);
         }
@@ -109,7 +137,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         Objects.requireNonNull(operator);
         int[] index = {offset};
         try {
-            under.replaceAll(element -> {
+            under().replaceAll(element -> {
                 E replacement = operator.apply(list.elements().trackReturned(element));
                 list.saveElement(index[0]++);
                 return list.given(replacement);
@@ -121,6 +149,6 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     private @Nullable UndoLog save() {
         trackAllReturned();
-        return list.saveRange(offset, offset + under.size());
+        return list.saveRange(offset, offset + under().size());
     }
 }
