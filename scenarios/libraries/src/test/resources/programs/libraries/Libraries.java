@@ -83,6 +83,7 @@ public class Libraries extends Holdings {
 
     /** Rollback alone, without a store. */
     static class Memory {
+        @dev.reknit.OwnsState
         private final Holdings holdings = new Holdings();
 
         @Checkpointed

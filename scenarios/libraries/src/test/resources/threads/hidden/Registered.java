@@ -14,7 +14,7 @@ public class Registered {
         private int balance;
 
         @Checkpointed
-        void open() {
+        synchronized void open() {
             deposit(1);
             add(1);
         }

@@ -426,6 +426,14 @@ class NamedLibrariesTest {
     }
 
     @Test
+    void jarThatPrecedesTheWovenCopies_isRolledBackAllTheSame() throws Exception {
+        LibraryProject project = project(LINKS);
+
+        assertThat(project.run(List.of(project.jar, project.build(project.library()))))
+                .containsExactly("true");
+    }
+
+    @Test
     void sealedJar_isWoven() throws Exception {
         LibraryProject project = project(LINKS).addToJar("META-INF/MANIFEST.MF", SEALED);
 
