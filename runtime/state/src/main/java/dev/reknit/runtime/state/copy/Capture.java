@@ -293,6 +293,7 @@ public final class Capture implements Codec.References {
     }
 
     /** Queues an object unless it needs no copy. {@code step} is the last step of its {@link ObjectPath}. */
+    @SuppressWarnings("EnumOrdinal") // Found.verdict() reverses it.
     private void enqueue(Object target, Object step, CaptureLayout layout) {
         if (layout.isShared()
                 || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))

@@ -17,9 +17,10 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.CaptureLayouts.Origin;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -191,7 +192,7 @@ public final class Declarations {
                 Class<?> declarer = field.getDeclaringClass();
                 if (!scope.layouts().isOfApplication(declarer) || GeneratedClasses.bean(declarer) != declarer) {
                     return Verdict.INTERNAL;
-                } else if (Modifier.isTransient(field.getModifiers())) {
+                } else if (DeclaredField.role(field) == FieldRole.TRANSIENT) {
                     return Verdict.SERVICE;
                 }
                 nearest = nearest == null ? field : nearest;

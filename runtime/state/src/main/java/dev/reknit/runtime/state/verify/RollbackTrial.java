@@ -99,7 +99,7 @@ public final class RollbackTrial {
             difference = new AssertionError(
                     site + " is not rolled back: " + found.path() + " is " + found.actual()
                             + " after the rollback, but was " + found.expected() + " before the call. If no other code"
-                            + " uses this state during the call, annotate the class with @OwnsState. If the field is"
+                            + " uses this state during the call, annotate its field with @OwnsState. If the field is"
                             + " not state, mark it @Ephemeral",
                     cause);
         }
