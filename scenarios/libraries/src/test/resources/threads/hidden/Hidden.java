@@ -90,6 +90,7 @@ public class Hidden {
     }
 
     public static void main(String[] args) {
+        SCRATCH.get(); // A list that the failed call had created would keep its contents.
         fail("thread-local", false, it -> SCRATCH.get().add(1));
         fail("range", false, it -> {
             it.sorted.add(9);
