@@ -227,7 +227,7 @@ final class Barriers extends Operands {
             emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterLoggedRead();
-        } else if (isTransient(owner, name, operand(0))
+        } else if (isNotStored(owner, name, operand(0))
                 && FieldChoice.forTypeQueries(openFields.index()).isTrackingUncertain(descriptor)) {
             emit.beforeUnloggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
@@ -237,8 +237,8 @@ final class Barriers extends Operands {
         }
     }
 
-    private boolean isTransient(String owner, String name, Kind holder) {
-        return touchRules.reportsUses() && isReportable(holder) && openFields.isTransient(owner, name);
+    private boolean isNotStored(String owner, String name, Kind holder) {
+        return touchRules.reportsUses() && isReportable(holder) && openFields.isNotStored(owner, name);
     }
 
     /** Returns whether a field is logged, but only the runtime can tell whether its value is tracked. */
@@ -269,7 +269,7 @@ final class Barriers extends Operands {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         if (declaring != null) {
             beforeLoggedWrite(declaring, owner, declaring.loggedField(name, descriptor), valueSlots);
-        } else if (isTransient(owner, name, operand(valueSlots))) {
+        } else if (isNotStored(owner, name, operand(valueSlots))) {
             emit.beforeTransientWrite(owner, name, descriptor);
         } else if (openFields.mayChangeUnlogged(Opcodes.PUTFIELD, owner, name, descriptor)) {
             if (isReportable(operand(valueSlots))) {

@@ -68,7 +68,7 @@ record FieldChoice(
     /** Returns the transient fields of a class that are copied. Those of a library's resource are not rolled back. */
     List<FieldModel> copiedTransients(ClassModel type) {
         return type.fields().stream()
-                .filter(each -> State.isTransient(each) && !index.weavesLibrary() && !isLogged(type, each))
+                .filter(each -> State.isNotStored(each) && !index.weavesLibrary() && !isLogged(type, each))
                 .toList();
     }
 

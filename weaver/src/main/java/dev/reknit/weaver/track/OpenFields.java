@@ -57,10 +57,10 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
     }
 
     /** Returns whether a field is transient, and its accesses get the barriers for that. A library's are state. */
-    boolean isTransient(String owner, String name) {
+    boolean isNotStored(String owner, String name) {
         return !RawClassFile.isPlatform(owner)
                 && !index.weavesLibrary()
-                && field(owner, name).filter(State::isTransient).isPresent();
+                && field(owner, name).filter(State::isNotStored).isPresent();
     }
 
     private Optional<FieldModel> field(String owner, String name) {

@@ -105,7 +105,7 @@ final class OutsideFieldAccess {
         }
         for (String each : outsideAccessors(type.name(), field, nestMembers)) {
             // No class is woven only because it uses a transient field.
-            if (State.isTransient(field) || decisions.isWovenOrSkipped(each) || !isWeavable(each, plans)) {
+            if (State.isNotStored(field) || decisions.isWovenOrSkipped(each) || !isWeavable(each, plans)) {
                 return false;
             }
         }

@@ -181,7 +181,7 @@ final class PlainCreations extends ClassVisitor {
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             if (justConstructed >= 0 && opcode == Opcodes.PUTFIELD && isNoState(owner, name)) {
-                (fields.isTransient(owner, name) ? transientCreations : plainCreations)
+                (fields.isNotStored(owner, name) ? transientCreations : plainCreations)
                         .computeIfAbsent(methodKey, unknown -> new BitSet())
                         .set(justConstructed);
             }

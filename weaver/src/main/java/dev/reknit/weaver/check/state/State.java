@@ -29,7 +29,7 @@ public final class State {
     }
 
     /** Returns whether a field of a woven class is rolled back, but not saved. */
-    public static boolean isTransient(FieldModel field) {
+    public static boolean isNotStored(FieldModel field) {
         return field.role().isOnlyRolledBack();
     }
 
