@@ -332,6 +332,7 @@ abstract class CopyingScope extends Scope {
 
     private GraphSnapshot runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.runPaused(capture::finish); // It may call application methods.
+        log.touches().distrustSnapshotsOf(capture.optionalViews());
         if (log.tableChanges == null || !log.tableChanges.logsKeys(snapshot.root(), log)) {
             capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
         }

@@ -97,6 +97,9 @@ final class Touches {
     /** Null until the outermost call has used a new entity that may have a table. */
     private @Nullable EntityTables entityTables;
 
+    /** The views whose snapshots do not replace a touch; null until the outermost call has copied one. */
+    private @Nullable Set<Object> copiedViews;
+
     /** How much the running {@link #walk} has copied, as measured by {@link Saved#sizeOf}. */
     private long copyCost;
 
@@ -160,11 +163,25 @@ final class Touches {
      * no snapshot, or the object is woven: its snapshot lacks the logged fields.
      */
     private boolean tryReuseSnapshot(LogScope scope, Object object) {
-        if (object instanceof Marked || !scope.hasCopied(object)) {
+        if (object instanceof Marked || !scope.hasCopied(object) || isCopiedView(object)) {
             return false;
         }
         log.interim().accessedAgain(object);
         return true;
+    }
+
+    /** Has a write through one of these views still copy the part behind it, which a commit must find. */
+    void distrustSnapshotsOf(List<Object> views) {
+        if (!views.isEmpty()) {
+            if (copiedViews == null) {
+                copiedViews = Collections.newSetFromMap(new IdentityHashMap<>(2));
+            }
+            copiedViews.addAll(views);
+        }
+    }
+
+    private boolean isCopiedView(Object object) {
+        return copiedViews != null && copiedViews.contains(object);
     }
 
     /**
@@ -550,8 +567,9 @@ final class Touches {
     /** Resets the per-scope caches. Called when a scope has ended. */
     void closed() {
         forked &= log.depth() > 0;
-        if (entityTables != null && log.depth() == 0) {
+        if ((entityTables != null || copiedViews != null) && log.depth() == 0) {
             entityTables = null;
+            copiedViews = null;
         }
         if (skippedEpoch != 0) {
             clearSkipped();

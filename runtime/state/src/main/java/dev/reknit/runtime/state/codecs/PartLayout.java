@@ -80,6 +80,11 @@ public record PartLayout(
         return object instanceof String ? IGNORED : LAYOUTS.get(object.getClass());
     }
 
+    /** Returns whether the objects may keep their contents in an array or a collection that a copy does not report. */
+    public boolean mayWriteElsewhere() {
+        return role == Role.WRAPPER || role == Role.BUFFER;
+    }
+
     /** Returns whether an object is a view that shows its elements, but not the collection to which it writes. */
     public static boolean hidesTarget(Object object) {
         return of(object).role == Role.WRAPPER

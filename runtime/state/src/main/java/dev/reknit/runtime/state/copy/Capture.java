@@ -12,6 +12,7 @@ import dev.reknit.runtime.state.codecs.FieldsCodec;
 import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
+import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.CaptureLayouts.Origin;
@@ -86,6 +87,8 @@ public final class Capture implements Codec.References {
 
     /** Whether the fields that are {@linkplain FieldsCodec#isUnsaved only rolled back} are left out. */
     private boolean omitsUnsaved;
+
+    private List<Object> optionalViews = Collections.emptyList();
 
     record Found(
             Object object,
@@ -313,6 +316,9 @@ public final class Capture implements Codec.References {
                 : Declarations.of(target, referrer, holder, asking);
         if (verdict != Verdict.SERVICE && seen.add(target)) {
             added.add(target);
+            if (referrerLeavesServices && PartLayout.of(target).mayWriteElsewhere()) {
+                noteView(target);
+            }
             ObjectPath at = new ObjectPath(referrer == null ? null : referrer.place(), step);
             if (verdict == Verdict.OWNED) {
                 addOwned(target);
@@ -331,6 +337,18 @@ public final class Capture implements Codec.References {
                 addUnsaved(new Unsaved(target, at, reason, null));
             }
         }
+    }
+
+    private void noteView(Object view) {
+        if (optionalViews.isEmpty()) {
+            optionalViews = new ArrayList<>(1);
+        }
+        optionalViews.add(view);
+    }
+
+    /** Returns the copied buffers and wrappers that are not known to be state, but may write to a part of it. */
+    public List<Object> optionalViews() {
+        return optionalViews;
     }
 
     private void addUnsaved(Unsaved part) {
