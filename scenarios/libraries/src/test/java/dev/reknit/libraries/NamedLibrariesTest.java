@@ -410,8 +410,7 @@ class NamedLibrariesTest {
             META-INF/services/java.security.Provider  | META-INF/A.SF | its jar is signed
             META-INF/versions/21/org/parts/More.class | META-INF/A.SF | its jar is signed
             """)
-    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String second, String reason)
-            throws Exception {
+    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String second, String reason) throws Exception {
         LibraryProject project = project(LARGE.replace("TYPE", "Bag"))
                 .addToJar(entry, "")
                 .addToJar(second, second.endsWith(".MF") ? SEALED : "");

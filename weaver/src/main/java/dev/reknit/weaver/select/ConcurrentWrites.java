@@ -111,7 +111,10 @@ final class ConcurrentWrites {
         for (MethodModel other : type.methods()) {
             boolean isEntry =
                     PolicyLookup.isCoveredByClass(other) && !other.isInitializer() && !other.has(Opcodes.ACC_SYNTHETIC);
-            if (isEntry && isPlain(use(other)) && !isAlternate(other) && takesLock(use(other), new HashSet<>()) == withLock) {
+            if (isEntry
+                    && isPlain(use(other))
+                    && !isAlternate(other)
+                    && takesLock(use(other), new HashSet<>()) == withLock) {
                 written(use(other)).forEach((path, underMonitor) -> {
                     if (own.containsKey(path) && !(underMonitor && own.get(path) && keepsMonitor(method))) {
                         fields.add(path.substring(1));

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subtypes returns the known direct subtypes of a type; null if they are unknown
  */
-record LoadedObjects(Subject at, StateWrites writes, @Nullable Function<String, Set<String>> subtypes) {
+record LoadedObjects(
+        Subject at, StateWrites writes, @Nullable Function<String, Set<String>> subtypes) {
 
     private static final String IDEMPOTENT = "Ldev/reknit/Idempotent;";
 

@@ -83,7 +83,9 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
         return type.getSort() == Type.OBJECT
                         && mayChange(field)
                         && field.annotation(OwnsStateCheck.ANNOTATION).isEmpty()
-                        && at.index().annotation(at.type(), OwnsStateCheck.ANNOTATION).isEmpty()
+                        && at.index()
+                                .annotation(at.type(), OwnsStateCheck.ANNOTATION)
+                                .isEmpty()
                 ? type.getInternalName()
                 : null;
     }

@@ -45,7 +45,8 @@ record UseRule(Announcement announcement, List<Operand> operands) {
     static UseRule ofOther(int opcode, String owner, String name, String descriptor, boolean isForeignDefault) {
         boolean hasReceiver = opcode != Opcodes.INVOKESTATIC && !name.equals("<init>");
         // The names are incomplete, so that they are not relocated with the agent's own copy.
-        boolean isCache = hasReceiver && (owner.contains("/benmanes/caffeine/cache/") || owner.contains("/google/common/cache/"));
+        boolean isCache =
+                hasReceiver && (owner.contains("/benmanes/caffeine/cache/") || owner.contains("/google/common/cache/"));
         List<Operand> operands = new ArrayList<>();
         operands.add(isForeignDefault && !isCache ? Operand.PASSED : Operand.NONE);
         for (Type each : Type.getArgumentTypes(descriptor)) {

@@ -200,7 +200,10 @@ public final class DeepCopy {
 
     /** Returns whether an object is a lambda, a meter or a container's bean, or has a {@linkplain TypeRules type rule}. */
     private static boolean isOpaque(Object object, Class<?> type) {
-        return type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object) || ThreadSafety.isMeter(type);
+        return type.isHidden()
+                || TypeRules.find(type) != null
+                || Host.isComponent(object)
+                || ThreadSafety.isMeter(type);
     }
 
     // ---- arrays, collections and other objects of the JDK
