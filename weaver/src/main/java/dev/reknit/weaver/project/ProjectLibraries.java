@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Weaves the named libraries of a module into its output, where they precede the original jars on the class path.
  *
  * <p>Only the classes that the module's state leads to get barriers. Yet all classes of a library are copied, except
- * those with several versions. If several modules weave one library, the first copy on the class path thus wins as a whole. No library links to the
- * generated members of another.
+ * those with several versions. If several modules weave one library, the first copy on the class path thus wins as a
+ * whole. No library links to the generated members of another.
  */
 final class ProjectLibraries {
     private static final String VERSIONS = "META-INF/versions/";

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the valid state methods whose rollback would lose or repeat a change. The runtime cannot see these faults. */
+/** Refuses the valid state methods whose rollback would lose or repeat a change. The runtime cannot see that. */
 public final class StateRefusals {
     private StateRefusals() {}
 

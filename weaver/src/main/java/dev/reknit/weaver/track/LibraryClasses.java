@@ -102,8 +102,8 @@ final class LibraryClasses {
     }
 
     /**
-     * Returns whether a class of another jar needs weaving only for durable state. Elsewhere it must remain a library's,
-     * or a rate limiter that reads the time would be rolled back without a declaration.
+     * Returns whether a class of another jar needs weaving only for durable state. Elsewhere it must remain a
+     * library's, or a rate limiter that reads the time would be rolled back without a declaration.
      */
     boolean isWovenOnlyToBeSaved(ClassModel type) {
         return index.origin(type.name()).isJar()

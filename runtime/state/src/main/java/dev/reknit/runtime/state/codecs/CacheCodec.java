@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec for a cache of Caffeine or Guava. It uses only the cache's public map view, because other threads use the nodes and
- * buffers at any time. The application's Caffeine may be another copy than the runtime's, so it is called by reflection.
+ * The codec for a cache of Caffeine or Guava. It uses only the cache's public map view, because other threads use the
+ * nodes and buffers at any time. The application's Caffeine may be another copy than the runtime's, so it is called by
+ * reflection.
  */
 public final class CacheCodec extends Codec<Object, MapCodec.Entries> {
     private static final ClassValue<Optional<Method>> AS_MAP = new ClassCache<>() {

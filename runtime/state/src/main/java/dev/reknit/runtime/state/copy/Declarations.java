@@ -149,7 +149,7 @@ public final class Declarations {
         return scope.log.births.mayBeReplayed() ? Verdict.DURABLE : within(scope.actsFor());
     }
 
-    /** Returns the verdict that an object passes on to those in its fields. A marked object is saved, or a library's. */
+    /** Returns the verdict that an object passes on to its contents. A marked object is saved, or a library's. */
     private static Verdict within(@Nullable Object holder) {
         if (holder instanceof Marked marked && marked.reknit$mark() != 0) {
             return Verdict.DURABLE;

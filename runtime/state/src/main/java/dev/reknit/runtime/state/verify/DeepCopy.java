@@ -198,7 +198,7 @@ public final class DeepCopy {
         }
     }
 
-    /** Returns whether an object is a lambda, a meter or a container's bean, or has a {@linkplain TypeRules type rule}. */
+    /** Returns whether an object is a lambda, a meter or a bean, or has a {@linkplain TypeRules type rule}. */
     private static boolean isOpaque(Object object, Class<?> type) {
         return type.isHidden()
                 || TypeRules.find(type) != null
