@@ -2,6 +2,7 @@ package com.acme;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A repository in the style of Spring Data. This package is not woven. */
 public interface Assortment {
@@ -11,7 +12,7 @@ public interface Assortment {
 
     void editAndSave(Product product, Runnable edit);
 
-    void editAndSaveAtomically(Product product, Runnable edit);
+    void editAndSaveAtomically(String id, Consumer<Product> edit);
 
     void create(String id, boolean isWoven, Object attachment);
 

@@ -50,7 +50,7 @@ public final class CopyCommand implements Callable<Integer> {
 
     @Option(
             names = "--shared",
-            description = "Makes the copy a shared store, for applications with reknit.store.<name>.shared = exact.")
+            description = "Makes the copy a shared store, for applications with reknit.store.<name>.shared = on.")
     private boolean shared;
 
     @Option(

@@ -70,7 +70,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public @Nullable SharedStore share(StoreSettings settings) {
-        if (!settings.isExact() && !settings.flag(SHARED, false)) {
+        if (!settings.isShared()) {
             return null;
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);

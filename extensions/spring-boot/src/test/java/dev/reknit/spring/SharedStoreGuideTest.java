@@ -149,7 +149,7 @@ class SharedStoreGuideTest {
                             "rows.url=" + server.newSchemaUrl(),
                             "reknit.jdbc.atomic=true",
                             "reknit.stores.default.type=jdbc",
-                            "reknit.stores.default.shared=exact");
+                            "reknit.stores.default.shared=on");
             runner.run(context -> {
                 products().add("tea");
                 Shop shop = context.getBean(Shop.class);

@@ -305,7 +305,7 @@ public final class JoinedTransaction extends DecidingTransaction {
     private static String splitRefusal(AtomicUnit of) {
         return "the call is in an inner transaction (REQUIRES_NEW), but " + of.site() + " has locked objects in the"
                 + " outer one, and they cannot commit apart. Change them in the first transaction, or after that. If"
-                + " that method only queries, mark it @Checkpointed(readOnly = true); with shared = exact, the"
+                + " that method only queries, mark it @Checkpointed(readOnly = true); in a shared store, the"
                 + " outer transaction must be read-only too";
     }
 

@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A search of the state by the runtime is not a caller's read, so later calls do not compare all that it has visited. */
 @Tag("integration")
@@ -24,26 +22,8 @@ class CostAfterIncidentTest extends TwoBookingNodes {
     private static final int MAX_BYTES = 100_000;
 
     @Test
-    void warningOfAnEdit_leavesSavesCheap() {
-        assertSavesStayCheap("on", () -> {
-            here.find(1).add(1);
-            save();
-        });
-    }
-
-    @Test
-    void editThatOverwritesAForeignChange_leavesSavesCheap() {
-        assertSavesStayCheap("on", () -> {
-            Booking held = here.find(1);
-            held.add(1);
-            payThere(1, 5);
-            here.put(held);
-        });
-    }
-
-    @Test
     void discardedEdit_leavesSavesCheap() {
-        assertSavesStayCheap("exact", () -> {
+        assertSavesStayCheap(() -> {
             here.find(1).add(1);
             assertThatThrownBy(this::save).isInstanceOf(RefusedCallException.class);
         });
@@ -51,7 +31,7 @@ class CostAfterIncidentTest extends TwoBookingNodes {
 
     @Test
     void rejectedWrite_leavesSavesCheap() {
-        assertSavesStayCheap("exact", () -> {
+        assertSavesStayCheap(() -> {
             Booking woven = here.create(Kind.WOVEN);
             save(woven);
             assertThatThrownBy(() -> woven.add(1)).isInstanceOf(RefusedCallException.class);
@@ -60,7 +40,7 @@ class CostAfterIncidentTest extends TwoBookingNodes {
 
     @Test
     void writeThatIsRejectedWhileTheLockIsBusy_leavesSavesCheap() {
-        assertSavesStayCheap("exact", () -> {
+        assertSavesStayCheap(() -> {
             Booking woven = here.create(Kind.WOVEN);
             save(woven);
             here.atomically(() ->
@@ -68,25 +48,22 @@ class CostAfterIncidentTest extends TwoBookingNodes {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "exact"})
-    void editOfARemovedPart_leavesSavesCheap(String mode) {
-        assertSavesStayCheap(mode, () -> {
+    @Test
+    void editOfARemovedPart_leavesSavesCheap() {
+        assertSavesStayCheap(() -> {
             here.remove(1).add(1);
             save();
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "exact"})
-    void foreignChange_leavesSavesCheap(String mode) {
-        assertSavesStayCheap(mode, () -> payThere(1, 5));
+    @Test
+    void foreignChange_leavesSavesCheap() {
+        assertSavesStayCheap(() -> payThere(1, 5));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "exact"})
-    void failedCommit_leavesSavesCheap(String mode) {
-        assertSavesStayCheap(mode, () -> {
+    @Test
+    void failedCommit_leavesSavesCheap() {
+        assertSavesStayCheap(() -> {
             List<Booking> added = List.of(here.create(Kind.UNWOVEN));
             assertThatThrownBy(() -> here.saveAll(added, () -> one.wire.setDown(true)))
                     .isInstanceOf(StoreException.class);
@@ -94,30 +71,25 @@ class CostAfterIncidentTest extends TwoBookingNodes {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "exact"})
-    void rolledBackTransactionWithAnInnerOne_leavesSavesCheap(String mode) {
-        one.set("joinTransactions", "on");
-        assertSavesStayCheap(
-                mode,
-                () -> transaction(false, false, () -> {
+    @Test
+    void rolledBackTransactionWithAnInnerOne_leavesSavesCheap() {
+        assertSavesStayCheap(() -> transaction(false, false, () -> {
                     here.pay(here.find(1), 1, () -> {});
                     transaction(PROPAGATION_REQUIRES_NEW, false, true, () -> {});
                 }));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "exact"})
-    void unsaveableValue_leavesSavesCheap(String mode) {
-        assertSavesStayCheap(mode, () -> {
+    @Test
+    void unsaveableValue_leavesSavesCheap() {
+        assertSavesStayCheap(() -> {
             List<Object> parts = here.collections();
             assertThatThrownBy(() -> here.atomically(() -> parts.add(Thread.currentThread())))
                     .isInstanceOf(StateCaptureException.class);
         });
     }
 
-    private void assertSavesStayCheap(String mode, Runnable incident) {
-        start(mode, Kind.UNWOVEN, MANY);
+    private void assertSavesStayCheap(Runnable incident) {
+        start(Kind.UNWOVEN, MANY);
         assertThat(bytesOfASave()).as("before").isLessThan(MAX_BYTES);
 
         incident.run();

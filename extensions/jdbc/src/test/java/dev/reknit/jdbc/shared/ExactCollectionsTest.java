@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without the lock, no method of a tracked collection of an exact store changes it, nor does any of its views. */
+/** Without the lock, no method of a tracked collection of a shared object changes it, nor does any of its views. */
 @Tag("integration")
 class ExactCollectionsTest extends TwoBookingNodes {
     private static final List<Class<?>> TYPES = List.of(
@@ -51,7 +51,7 @@ class ExactCollectionsTest extends TwoBookingNodes {
     @ParameterizedTest
     @ValueSource(ints = {1, 7})
     void everyMethod_leavesTheCollectionUnchanged(int element) throws IllegalAccessException {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         List<Object> all = here.collections();
         String before = all.toString();
         arguments = Map.ofEntries(

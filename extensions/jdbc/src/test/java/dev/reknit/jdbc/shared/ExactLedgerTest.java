@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -64,17 +63,13 @@ class ExactLedgerTest {
     }
 
     /** A state with unwoven bookings is reloaded after each foreign commit; the other one catches up in place. */
-    static Stream<Arguments> cases() {
-        return Stream.of(
-                        Arguments.of(Kind.UNWOVEN, "exact"),
-                        Arguments.of(Kind.WOVEN, "exact"),
-                        Arguments.of(Kind.UNWOVEN, "on"))
-                .limit(IS_SLOW ? 3 : 1);
+    static Stream<Kind> cases() {
+        return Stream.of(Kind.UNWOVEN, Kind.WOVEN).limit(IS_SLOW ? 2 : 1);
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void eachRequestThatReturned_isStoredOnce(Kind everyOther, String secondMode) throws Exception {
+    void eachRequestThatReturned_isStoredOnce(Kind everyOther) throws Exception {
         try (PostgresServer server = new PostgresServer("fsync=off")) {
             String url = server.newSchemaUrl();
             DataSource database = new DriverManagerDataSource(url);
@@ -86,7 +81,7 @@ class ExactLedgerTest {
                                 .toList(),
                         () -> {});
             }
-            serve(url, new JdbcTemplate(database), List.of("exact", secondMode));
+            serve(url, new JdbcTemplate(database), List.of("exact", "on"));
             try (SharedNode node = new SharedNode(database)) {
                 check(TwoBookingNodes.get(node).findAll());
             }
@@ -165,7 +160,7 @@ class ExactLedgerTest {
     }
 
     /** The application. A request with the same booking on both sides is an edit. */
-    record Requests(Bookings bookings, TransactionTemplate template, boolean isExact) {
+    record Requests(Bookings bookings, TransactionTemplate template) {
         /** Takes the URL, the mode, the number of the process, and the seed. Ends with its parent. */
         public static void main(String[] arguments) throws IOException {
             StoreUser.configure(Environment.system(), arguments[0], "default", "10s");
@@ -175,8 +170,7 @@ class ExactLedgerTest {
             pool.setJdbcUrl(arguments[0]);
             TransactionTemplate template =
                     new TransactionTemplate(new DataSourceTransactionManager(AtomicDataSource.of(pool)));
-            Requests requests =
-                    new Requests(Checkpoints.get(StoredBookings.class, "shop"), template, arguments[1].equals("exact"));
+            Requests requests = new Requests(Checkpoints.get(StoredBookings.class, "shop"), template);
             for (int i = 0; i < 6; i++) {
                 String name = arguments[2] + "/" + i + "/";
                 Random random = new Random(Long.parseLong(arguments[3]) + name.hashCode());
@@ -207,7 +201,7 @@ class ExactLedgerTest {
         private void request(String id, Random random) {
             long from = 1 + random.nextInt(BOOKINGS);
             long to = random.nextBoolean() ? from : 1 + random.nextInt(BOOKINGS);
-            int form = random.nextInt(isExact ? 3 : 2);
+            int form = random.nextInt(3);
             boolean declines = random.nextInt(8) == 0;
             Runnable end = () -> {
                 if (declines) {

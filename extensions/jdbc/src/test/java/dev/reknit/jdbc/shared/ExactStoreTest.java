@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.transaction.TransactionDefinition;
 
-/** With {@code shared = exact}, a part changes only in a call or a transaction that has locked its object. */
+/** In a shared store, a part changes only in a call or a transaction that has locked its object. */
 @Tag("integration")
 @Timeout(120)
 class ExactStoreTest extends TwoBookingNodes {
@@ -37,7 +37,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void writeWithoutTheLock_throwsBeforeItChangesAnything() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         Booking held = here.find(1);
 
         assertRefused(() -> held.add(1));
@@ -57,7 +57,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @Test
     @SuppressWarnings("unchecked")
     void trackedCollections_rejectTheirMutators() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         List<Object> all = here.collections();
         String before = all.toString();
 
@@ -79,7 +79,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource
     void findEditSave_followsItsTransaction(Kind kind) {
-        start("exact", kind);
+        start(kind);
         for (boolean commits : List.of(false, true, false)) {
             transaction(false, commits, () -> {
                 Booking found = here.find(1);
@@ -97,7 +97,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void directWriteOfAMethodThatBeganBeforeItsQuery_followsTheTransaction() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
 
         transaction(false, false, here.assignment(1, 5));
         transaction(false, true, here.assignment(2, 6));
@@ -107,7 +107,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void queryOfAValue_orInAReadOnlyTransaction_locksNothing() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         Runnable removal = () -> other.start(() -> there.remove(3)).join();
 
         transaction(false, true, () -> {
@@ -123,7 +123,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource
     void copiesAndRemovedParts_canBeEdited(Kind kind) {
-        start("exact", kind);
+        start(kind);
         Booking copy = here.copyOf(1);
         Booking removed = here.remove(2);
 
@@ -138,7 +138,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @CsvSource({"3, false", "3, true", "300, false", "300, true"})
     void unwovenTransfer_isRejectedWhole(int count, boolean isChangedElsewhere) {
-        start("exact", Kind.UNWOVEN, count);
+        start(Kind.UNWOVEN, count);
         Booking from = here.find(1);
         Booking to = here.find(2);
         IntStream.rangeClosed(3, count).forEach(here::find); // Displaces the first two from the watch list.
@@ -160,7 +160,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void unwovenEditDuringAnotherCall_isStoredByNeither() {
-        start("exact", Kind.UNWOVEN);
+        start(Kind.UNWOVEN);
         here.atomically(() -> here.find(1).notes().add("old"));
         Booking held = here.find(1);
         List<String> notes = held.notes();
@@ -177,7 +177,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void writeByReflection_followsItsTransaction() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
 
         transaction(false, false, () -> new DirectFieldAccessor(here.find(1)).setPropertyValue("credit", 5));
         transaction(false, true, () -> new DirectFieldAccessor(here.find(2)).setPropertyValue("credit", 6));
@@ -192,7 +192,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource
     void editOfANewEntity_isUndoneByASavepoint_andByAFailedCall(Kind kind) {
-        start("exact", kind);
+        start(kind);
         Booking added = here.create(kind);
         Runnable edit = here.addition(added, 5);
 
@@ -212,7 +212,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource
     void editByUnwovenCode_ofAPartFromBeforeASavepoint_isUndone(Kind kind) {
-        start("exact", kind);
+        start(kind);
         Booking added = here.create(kind);
 
         transaction(false, true, () -> {
@@ -235,7 +235,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource
     void innerTransaction_cannotMakeTheFirstEditOfAPart(Kind kind) {
-        start("exact", kind);
+        start(kind);
 
         assertThatThrownBy(() -> transaction(false, true, () -> {
                     Booking held = here.find(1);
@@ -248,7 +248,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void writeOfAPublicField_throwsBeforeItChangesAnything() {
-        start("exact", Kind.OPEN);
+        start(Kind.OPEN);
         Booking held = here.find(1);
 
         assertRefused(() -> held.setId(9L));
@@ -258,7 +258,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void checkpoint_storesNoEdit() {
-        start("exact", Kind.UNWOVEN);
+        start(Kind.UNWOVEN);
         Booking held = here.find(1);
         held.add(1);
 
@@ -270,7 +270,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void replacedPart_cannotEraseAForeignChange() {
-        start("exact", Kind.CACHING);
+        start(Kind.CACHING);
         Booking held = here.find(1);
         payThere(1, 5);
 
@@ -281,7 +281,7 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void collectionWrittenDuringAnotherCall_doesNotAffectThatCall() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         List<?> held = (List<?>) here.collections().get(0);
 
         here.atomically(() -> {
@@ -295,7 +295,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource
     void newEntity_losesItsIdAtEachKindOfRollback(Kind kind) {
-        start("exact", kind);
+        start(kind);
         Booking added = here.create(kind);
         Runnable nested = () -> transaction(TransactionDefinition.PROPAGATION_NESTED, false, false, () -> save(added));
 
@@ -318,7 +318,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @CsvSource({"WOVEN, true", "WOVEN, false", "UNWOVEN, true", "UNWOVEN, false"})
     void innerTransaction_mayReadButNotEditThePartsOfTheOuterOne(Kind kind, boolean commits) {
-        start("exact", kind);
+        start(kind);
         int inner = TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
         transaction(false, true, () -> {
@@ -347,7 +347,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @Test
     @SuppressWarnings("JavaUtilDate")
     void editOfALongHeldDate_isNotSilentlyOverwritten() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         there.atomically(() ->
                 IntStream.range(0, 300).forEach(i -> there.collections().add(0, new Date(i))));
         List<Object> dates = here.collections();
@@ -364,7 +364,6 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void rejectedFirstCommit_isNotTakenForAnEdit() {
-        one.set("shared", "exact");
         Numbered invoice = (Numbered) one.call(() -> Checkpoints.get(WovenClasses.load("Invoice"), "a"));
         assertThatThrownBy(() -> invoice.atomically(() -> {
                     invoice.add("rejected");
@@ -379,13 +378,29 @@ class ExactStoreTest extends TwoBookingNodes {
 
     @Test
     void factoryOfAnotherObject_cannotChangeAPart() {
-        start("exact", Kind.WOVEN);
+        start(Kind.WOVEN);
         Booking held = here.find(1);
 
         assertRefused(() -> one.call(() -> Checkpoints.get(BOOKINGS, "other", key -> {
             held.add(1);
             throw new AssertionError("the write was accepted");
         })));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on, WOVEN", "on, UNWOVEN", "true, WOVEN", "exact, WOVEN", "exact, UNWOVEN"})
+    void editBeforeAForeignChange_isRefused_withEachValueOfTheSetting(String value, Kind kind) {
+        one.set("shared", value);
+        start(kind);
+        Booking found = here.find(1);
+
+        assertRefused(() -> {
+            found.add(500);
+            payThere(1, 5);
+            here.put(found);
+        });
+
+        assertThat(here.credit(1)).isEqualTo(there.credit(1)).isEqualTo(kind == Kind.WOVEN ? 100 : 105);
     }
 
     @Test
@@ -396,7 +411,7 @@ class ExactStoreTest extends TwoBookingNodes {
     @ParameterizedTest
     @EnumSource(names = {"WOVEN", "UNWOVEN"})
     void saveAmongManyBookings_allocatesLittle(Kind kind) {
-        start("exact", kind, MANY);
+        start(kind, MANY);
 
         long[] bytes = IntStream.rangeClosed(1, 21)
                 .mapToLong(id -> {

@@ -23,21 +23,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("cases")
 class FailedSharedCommitTest extends TwoBookingNodes {
-    private final String mode;
     private final Kind kind;
     private final boolean isAtomic;
 
     static Stream<Arguments> cases() {
-        return Stream.of("on", "exact")
-                .flatMap(mode -> Stream.of(Kind.WOVEN, Kind.OPEN, Kind.UNWOVEN)
-                        .flatMap(kind -> Stream.of(false, true).map(isAtomic -> Arguments.of(mode, kind, isAtomic))));
+        return Stream.of(Kind.WOVEN, Kind.OPEN, Kind.UNWOVEN)
+                .flatMap(kind -> Stream.of(false, true).map(isAtomic -> Arguments.of(kind, isAtomic)));
     }
 
-    FailedSharedCommitTest(String mode, Kind kind, boolean isAtomic) {
-        this.mode = mode;
+    FailedSharedCommitTest(Kind kind, boolean isAtomic) {
         this.kind = kind;
         this.isAtomic = isAtomic;
-        start(mode, kind);
+        start(kind);
     }
 
     /** Breaks the connection of a call, and has the other application commit first. */
@@ -64,10 +61,6 @@ class FailedSharedCommitTest extends TwoBookingNodes {
         }
     }
 
-    private Booking editable(long id) {
-        return mode.equals("exact") ? here.copyOf(id) : here.find(id);
-    }
-
     @Test
     void repeatedInsertion_replacesNoOtherBooking() {
         Booking ours = here.create(kind);
@@ -91,11 +84,7 @@ class FailedSharedCommitTest extends TwoBookingNodes {
                 .hasMessageContaining("unknown");
         one.wire.setDown(false);
         payThere(1, 1);
-        if (mode.equals("exact")) {
-            assertThatThrownBy(() -> save(ours)).hasMessageContaining("outdated");
-        } else {
-            save(ours);
-        }
+        assertThatThrownBy(() -> save(ours)).hasMessageContaining("outdated");
 
         assertCredits(101, 100, 100, 100);
     }
@@ -125,11 +114,11 @@ class FailedSharedCommitTest extends TwoBookingNodes {
 
     @Test
     void repeatedRequest_appliesItsEditOnce() {
-        Booking first = editable(1);
+        Booking first = here.copyOf(1);
         first.add(-30);
         fail(then -> here.saveAll(List.of(first), then), () -> payThere(2, 1));
 
-        Booking second = editable(1);
+        Booking second = here.copyOf(1);
         second.add(-30);
         save(second);
 
@@ -140,7 +129,7 @@ class FailedSharedCommitTest extends TwoBookingNodes {
     void repeatedEditOfTheSamePart_isAppliedOnce() {
         Booking held = here.find(1);
         Consumer<Runnable> request = then -> {
-            Booking edited = mode.equals("exact") ? held.copy() : held;
+            Booking edited = held.copy();
             edited.add(5);
             here.saveAll(List.of(edited), then);
         };
@@ -154,9 +143,7 @@ class FailedSharedCommitTest extends TwoBookingNodes {
 
     private Booking withLazyNotes() {
         Booking held = here.find(1);
-        if (mode.equals("exact")) {
-            here.atomically(() -> assertThat(here.find(1).notes()).isEmpty());
-        }
+        here.atomically(() -> assertThat(here.find(1).notes()).isEmpty());
         assertThat(held.notes()).isEmpty();
         return held;
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A caller finds an entity, edits it, and passes it to a journaled method, while another process changes the object. */
+/** A call finds an entity, edits it and saves it, while another process changes the object. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(900)
 @Tag("integration")
@@ -66,7 +66,7 @@ class FindEditSaveTest {
         }
     }
 
-    private record Case(boolean isWoven, boolean isLoaded, boolean isInCall, Edit edit, Foreign foreign) {}
+    private record Case(boolean isWoven, boolean isLoaded, Edit edit, Foreign foreign) {}
 
     @BeforeAll
     static void startServer() throws Exception {
@@ -103,13 +103,8 @@ class FindEditSaveTest {
         try (SharedNode folder = SharedNode.inFolder(path)) {
             for (Foreign foreign : Foreign.values()) {
                 for (Edit edit : Edit.values()) {
-                    for (boolean isInCall : new boolean[] {false, true}) {
-                        if (foreign == Foreign.SAME_PART && !isInCall) {
-                            continue; // The reload resets that edit, and reports it.
-                        }
-                        Case each = new Case(isWoven, isLoaded, isInCall, edit, foreign);
-                        assertThat(run(each, one, other)).as("%s", each).isEqualTo(run(each, folder, folder));
-                    }
+                    Case each = new Case(isWoven, isLoaded, edit, foreign);
+                    assertThat(run(each, one, other)).as("%s", each).isEqualTo(run(each, folder, folder));
                 }
             }
         }
@@ -122,95 +117,30 @@ class FindEditSaveTest {
         for (String id : List.of("tea", "salt")) {
             creator.create(id, each.isWoven, each.edit == Edit.FIELD_BESIDE_A_REPLACED_OBJECT ? new Label() : null);
             Product created = creator.find(id);
-            created.tags().addAll(Collections.nCopies(each.edit == Edit.LONG_LIST ? 2_000 : 1, "new"));
-            creator.save(created);
+            List<String> tags = Collections.nCopies(each.edit == Edit.LONG_LIST ? 2_000 : 1, "new");
+            creator.editAndSave(created, () -> created.tags().addAll(tags));
         }
         Product tea = here.find("tea");
         if (each.foreign != Foreign.NONE) {
             Product changed = there.find(each.foreign == Foreign.SAME_PART ? "tea" : "salt");
-            each.edit.apply(changed, 2);
-            there.save(changed);
+            there.editAndSave(changed, () -> each.edit.apply(changed, 2));
         }
         if (each.foreign == Foreign.CHECKPOINT) {
             Checkpoints.checkpoint(there);
         }
-        if (each.isInCall) {
-            here.editAndSave(tea, () -> each.edit.apply(tea, 5));
-        } else {
-            each.edit.apply(tea, 5);
-            here.save(tea);
-        }
+        here.editAndSaveAtomically(tea.id(), found -> each.edit.apply(found, 5));
         return there.find("tea") + ", " + there.find("salt");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void editedPart_keepsItsIdentity_andIsSavedByTheNextCall(boolean isWoven) {
-        Assortment here = get(one, "shop");
-        Assortment there = get(other, "shop");
-        there.create("tea", isWoven, null);
-        Product tea = here.find("tea");
-
-        tea.setPrice(5);
-        there.create("salt", isWoven, null);
-        assertThat(here.find("tea")).isSameAs(tea);
-        tea.tags().add("green");
-        there.create("rice", isWoven, null);
-        Checkpoints.checkpoint(there);
-        here.create("milk", isWoven, null);
-
-        assertThat(there.find("tea")).hasToString("5 [green] null");
-        assertThat(one.warnings()).hasSize(2).isEqualTo(one.events.withCode(StoreCode.SHARED_EDIT_OUTSIDE_CALL));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void conflictingEditThatIsNotSaved_isReported_andOverwritesNothing(boolean isWoven) {
+    void heldPart_isUpdatedInPlace(boolean isWoven) {
         Assortment here = get(one, "shop");
         Assortment there = get(other, "shop");
         there.create("tea", isWoven, null);
         Product tea = here.find("tea");
         Product theirs = there.find("tea");
 
-        tea.setPrice(5);
-        there.editAndSave(theirs, () -> theirs.setPrice(2));
-        here.create("milk", isWoven, null);
-
-        assertThat(List.of(tea, here.find("tea"), there.find("tea")))
-                .map(Product::price)
-                .containsExactly(2, 2, 2);
-        assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).hasSize(1);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void valueDerivedFromOutdatedContents_isNotStored(boolean isWoven) {
-        Assortment here = get(one, "shop");
-        Assortment there = get(other, "shop");
-        there.create("tea", isWoven, null);
-        Product tea = here.find("tea");
-        Product theirs = there.find("tea");
-
-        tea.setPrice(1 + tea.tags().size());
-        there.editAndSave(theirs, () -> {
-            theirs.tags().add("green");
-            theirs.setPrice(0);
-        });
-        here.create("milk", isWoven, null);
-
-        assertThat(there.find("tea")).hasToString("0 [green] null");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void heldPartWithoutARealChange_isUpdatedInPlace(boolean isWoven) {
-        Assortment here = get(one, "shop");
-        Assortment there = get(other, "shop");
-        there.create("tea", isWoven, null);
-        Product tea = here.find("tea");
-        Product theirs = there.find("tea");
-
-        tea.setPrice(tea.price());
         there.editAndSave(theirs, () -> theirs.setPrice(2));
         Checkpoints.checkpoint(there);
         here.editAndSave(tea, () -> tea.setPrice(tea.price() + 1));
@@ -264,18 +194,18 @@ class FindEditSaveTest {
         }
 
         assertThat(lost.stream().mapToLong(CompletableFuture::join).sum()).isZero();
-        assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).isEmpty();
+        assertThat(one.events.withCode(StoreCode.SHARED_EDIT_DISCARDED)).isEmpty();
     }
 
     private static boolean isStored(Assortment writer, Assortment reader, String id, int value) {
-        Product product = writer.find(id);
-        product.setPrice(value);
-        Thread.yield();
-        if (product.tags().isEmpty()) {
-            writer.editAndSave(product, () -> product.tags().add("new"));
-        }
-        Edit.LIST.apply(product, value);
-        writer.save(product);
+        writer.editAndSaveAtomically(id, product -> {
+            product.setPrice(value);
+            Thread.yield();
+            if (product.tags().isEmpty()) {
+                product.tags().add("new");
+            }
+            Edit.LIST.apply(product, value);
+        });
         return reader.find(id).toString().equals(value + " [tag " + value + "] null");
     }
 }

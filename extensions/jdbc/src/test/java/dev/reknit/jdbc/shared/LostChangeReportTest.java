@@ -6,7 +6,6 @@ import dev.reknit.jdbc.Dispatch;
 import dev.reknit.jdbc.Dispatch.Order;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.samples.postgres.PostgresServer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -66,19 +65,6 @@ class LostChangeReportTest {
 
         assertThat(here.orders().get(0).lines()).containsExactly("milk", "salt");
         assertThat(one.warnings()).isEmpty();
-    }
-
-    @Test
-    void changeOutsideOfCalls_survivesAReload() {
-        there.removeLine("tea");
-        Checkpoints.checkpoint(here);
-        there.addLine("salt");
-        one.pause();
-        order.due().setTime(1);
-
-        assertThat(here.orders().get(0).due().getTime()).isOne();
-        assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_CLOSE)).isEmpty();
-        one.resume();
     }
 
     @Test

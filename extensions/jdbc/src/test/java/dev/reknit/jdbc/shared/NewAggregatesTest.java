@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed commit resets the ids of new entities, so it also restores the hash tables that have them as keys. */
 @Tag("integration")
 @Timeout(120)
 @ParameterizedClass
-@CsvSource({"on, false", "on, true", "exact, false", "exact, true"})
+@ValueSource(booleans = {false, true})
 class NewAggregatesTest {
     private static final Class<?> INVOICES = WovenClasses.load("StoredInvoices");
 
@@ -73,11 +73,11 @@ class NewAggregatesTest {
         }
     }
 
-    NewAggregatesTest(String mode, boolean isAtomic) {
+    NewAggregatesTest(boolean isAtomic) {
         this.isAtomic = isAtomic;
-        there = get(other.set("shared", mode));
+        there = get(other);
         there.skipId();
-        here = get(one.set("shared", mode));
+        here = get(one);
     }
 
     private static Invoices get(SharedNode node) {

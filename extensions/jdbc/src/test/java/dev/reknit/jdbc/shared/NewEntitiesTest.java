@@ -34,13 +34,13 @@ class NewEntitiesTest extends TwoBookingNodes {
     @ParameterizedTest(name = "-Dreknit.seed={0}")
     @MethodSource("seeds")
     void randomCallWhoseCommitFails_restoresTheEntitiesThatItHasStored(long seed) {
-        start("on", Kind.UNWOVEN);
+        start(Kind.UNWOVEN);
         Random random = new Random(seed);
         boolean isAtomic = seed % 2 == 0;
         List<Booking> entities = Stream.generate(() -> here.create(Kind.UNWOVEN))
                 .limit(1 + random.nextInt(5))
                 .toList();
-        Runnable steps = randomSteps(random, entities, 3, /* maySave= */ true);
+        Runnable steps = randomSteps(random, entities, 3);
         Function<Runnable, Runnable> ending =
                 end -> sequence(List.of(steps, () -> here.saveAll(entities, () -> {}), end));
 
@@ -63,26 +63,23 @@ class NewEntitiesTest extends TwoBookingNodes {
         }
     }
 
-    /**
-     * Returns reads, changes and saves of the entities, in nested calls of each kind, some of which fail. Those
-     * save nothing, since an exception restores no new entity unless the store is exact.
-     */
-    private Runnable randomSteps(Random random, List<Booking> entities, int depth, boolean maySave) {
-        return sequence(Stream.generate(() -> randomStep(random, entities, depth, maySave))
+    /** Returns reads, changes and saves of the entities, in nested calls of each kind, some of which fail. */
+    private Runnable randomSteps(Random random, List<Booking> entities, int depth) {
+        return sequence(Stream.generate(() -> randomStep(random, entities, depth))
                 .limit(random.nextInt(5))
                 .toList());
     }
 
-    private Runnable randomStep(Random random, List<Booking> entities, int depth, boolean maySave) {
+    private Runnable randomStep(Random random, List<Booking> entities, int depth) {
         Booking entity = entities.get(random.nextInt(entities.size()));
         int amount = random.nextInt(3) - 1;
         if (depth == 0 || random.nextBoolean()) {
             return here.addition(entity, amount);
         }
         boolean fails = random.nextInt(3) == 0;
-        Runnable steps = randomSteps(random, entities, depth - 1, maySave && !fails);
+        Runnable steps = randomSteps(random, entities, depth - 1);
         Runnable body = fails ? sequence(List.of(steps, NewEntitiesTest::fail)) : steps;
-        Runnable nested = switch (random.nextInt(maySave && !fails ? 3 : 2)) {
+        Runnable nested = switch (random.nextInt(3)) {
             case 0 -> () -> here.pay(entity, amount, body);
             case 1 -> () -> here.pay(entity, 0, here.checkpointed(body));
             default -> () -> here.saveAll(List.of(entity), body);

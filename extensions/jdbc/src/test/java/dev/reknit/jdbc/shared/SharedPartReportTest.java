@@ -11,8 +11,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A commit reports a mutable part that two objects of a shared store have come to hold. */
 @Tag("integration")
@@ -23,9 +21,7 @@ class SharedPartReportTest extends TwoBookingNodes {
     private Registry tickets;
     private Registry customers;
 
-    private void open(String mode, int count) {
-        other.set("shared", mode);
-        one.set("shared", mode);
+    private void open(int count) {
         get(other, "customers" + count).fill(count);
         tickets = get(one, "tickets" + count);
         tickets.fill(count);
@@ -42,7 +38,7 @@ class SharedPartReportTest extends TwoBookingNodes {
 
     @Test
     void relationInATransaction_commits_andIsReportedOnce() {
-        open("exact", 5);
+        open(5);
 
         transaction(false, true, () -> tickets.find(1).refer(customers.find(1)));
         assertThat(reports()).singleElement().asString().contains("StoredRegistry$Item", "tickets5", "customers5");
@@ -52,20 +48,18 @@ class SharedPartReportTest extends TwoBookingNodes {
         assertThat(get(other, "tickets5").find(1)).hasToString("1 with a reference");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"exact", "on"})
-    void relationByAJournaledCall_isReported(String mode) {
-        open(mode, 5);
+    @Test
+    void relationByAJournaledCall_isReported() {
+        open(5);
 
         tickets.refer(1, customers.find(1));
 
         assertThat(reports()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"exact", "on"})
-    void movesAndImmutableParts_areNotReported_andHideNoLaterRelation(String mode) {
-        open(mode, 5);
+    @Test
+    void movesAndImmutableParts_areNotReported_andHideNoLaterRelation() {
+        open(5);
 
         tickets.atomically(() -> tickets.put(11, customers.take(1)));
         customers.atomically(() -> {
@@ -82,7 +76,7 @@ class SharedPartReportTest extends TwoBookingNodes {
 
     @Test
     void partOfAnObjectThatTheTransactionRemoves_isNotReported() {
-        open("exact", 5);
+        open(5);
 
         tickets.atomically(() -> {
             tickets.put(11, customers.find(1));
@@ -95,7 +89,7 @@ class SharedPartReportTest extends TwoBookingNodes {
 
     @Test
     void busyOwner_isNotAwaited_andALaterCommitReports() {
-        open("exact", 5);
+        open(5);
         Object customer = customers.find(1);
 
         customers.atomically(() -> one.start(() -> {
@@ -119,7 +113,7 @@ class SharedPartReportTest extends TwoBookingNodes {
 
     /** Returns the median of nine moves. */
     private long bytesOfAMove(int count) {
-        open("exact", count);
+        open(count);
         return IntStream.range(0, 9)
                 .mapToLong(id -> allocatedBy(() -> tickets.atomically(() -> tickets.put(-1 - id, customers.take(id)))))
                 .sorted()

@@ -28,12 +28,12 @@ abstract class TwoBookingNodes {
     Bookings there;
     private DataSource atomic;
 
-    void start(String mode, Kind kind) {
-        start(mode, kind, 3);
+    void start(Kind kind) {
+        start(kind, 3);
     }
 
-    void start(String mode, Kind kind, int count) {
-        there = get(other.set("shared", mode));
+    void start(Kind kind, int count) {
+        there = get(other);
         Booking first = there.create(kind);
         there.saveAll(
                 IntStream.range(0, count)
@@ -41,7 +41,7 @@ abstract class TwoBookingNodes {
                         .toList(),
                 () -> {});
         Checkpoints.checkpoint(there);
-        here = get(one.set("shared", mode));
+        here = get(one);
     }
 
     static Bookings get(SharedNode node) {

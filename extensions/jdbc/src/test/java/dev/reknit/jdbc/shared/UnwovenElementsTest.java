@@ -157,15 +157,14 @@ class UnwovenElementsTest {
     }
 
     @Test
-    void replacedElement_canBeAddedAgain_andEdited() {
+    void replacedElement_cannotBeAddedAgain() {
         Note note = new Note(1, null);
         here.add(HASH_SET, note);
         there.edit(HASH_SET, there.notes(HASH_SET).iterator().next());
 
-        here.add(LIST, note);
-        here.edit(LIST, note);
+        assertThatThrownBy(() -> here.add(LIST, note)).hasMessageContaining("outdated");
 
-        assertThat(there.first()).hasToString("1:1");
+        assertThat(there.notes(LIST)).isEmpty();
     }
 
     @ParameterizedTest
@@ -218,17 +217,16 @@ class UnwovenElementsTest {
 
     @Test
     void staticConstant_andItsContents_stayUnchanged() {
-        for (int i = 1; i < 3; i++) {
-            here.add(LIST, TEMPLATE);
+        here.add(LIST, TEMPLATE);
 
-            there.changeFirst(note -> {
-                note.edit();
-                ((Note) note.attachment).edit();
-            });
+        there.changeFirst(note -> {
+            note.edit();
+            ((Note) note.attachment).edit();
+        });
 
-            assertThat(here.first()).hasToString("7:" + i + " 8:" + i);
-            assertThat(TEMPLATE).hasToString("7:0 8:0");
-        }
+        assertThat(here.first()).hasToString("7:1 8:1");
+        assertThat(TEMPLATE).hasToString("7:0 8:0");
+        assertThatThrownBy(() -> here.add(LIST, TEMPLATE)).hasMessageContaining("change a copy");
     }
 
     @ParameterizedTest

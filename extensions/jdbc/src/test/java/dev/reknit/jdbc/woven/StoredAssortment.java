@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Products that callers find, edit and save. */
 @Checkpointed
@@ -43,8 +44,9 @@ public class StoredAssortment implements Assortment {
 
     @Override
     @Atomic
-    public void editAndSaveAtomically(Product product, Runnable edit) {
-        editAndSave(product, edit);
+    public void editAndSaveAtomically(String id, Consumer<Product> edit) {
+        Product product = find(id);
+        editAndSave(product, () -> edit.accept(product));
     }
 
     @Override

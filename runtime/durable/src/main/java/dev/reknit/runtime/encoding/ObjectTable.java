@@ -508,9 +508,9 @@ public final class ObjectTable extends Numbers {
         return compared.places() > 0 || keeper.hasExposedKeySets();
     }
 
-    /** Returns whether the compared objects are compared on every call: they are small, or in an exact store. */
+    /** Returns whether the compared objects are compared on every call: they are small, or in a shared object. */
     public boolean comparesLittle() {
-        return (compared.isSmall() && keeper.listener.allowsFallbacks()) || (reloaded != null && reloaded.isExact);
+        return (compared.isSmall() && keeper.listener.allowsFallbacks()) || (reloaded != null && reloaded.isShared);
     }
 
     /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */

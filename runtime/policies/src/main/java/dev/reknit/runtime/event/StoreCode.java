@@ -73,11 +73,7 @@ public enum StoreCode implements Condition {
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
-    SHARED_CHANGE_OVERWRITTEN(ERROR, "saving an edit erases a foreign change", "object", "use shared = exact"),
     SHARED_EDIT_DISCARDED(ERROR, "part changed without a lock, edit discarded", "object part", "edit it in a call"),
-    SHARED_EDIT_NOT_ROLLED_BACK(ERROR, "edit outside of calls survives a rollback", "object", "use shared = exact"),
-    SHARED_EDIT_OUTSIDE_CALL(
-            WARN, "edit outside of calls can be lost, or survive a rollback", "object part", "use shared = exact"),
     SHARED_FIELD_NOT_RESET(
             WARN,
             "transient field keeps its contents after a rollback or a change of another process",

@@ -19,7 +19,7 @@ public interface UndoPoint {
     void release();
 
     /**
-     * Copies the untracked parts that the transaction has obtained before this new savepoint, if an exact store lets
+     * Copies the untracked parts that the transaction has obtained before this new savepoint, if a shared store lets
      * code without barriers edit them. Returns whether there are any; no progress of the transaction shows such an edit.
      */
     boolean copyPartsInUse();

@@ -6,9 +6,7 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.Capture;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.touches.EntityCopies;
 import dev.reknit.runtime.state.touches.Wrappers;
-import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -65,9 +63,6 @@ abstract class CopyingScope extends Scope {
     /** Null until this scope has passed an object to code without barriers. */
     @Nullable
     ScopeTouches touches;
-
-    /** Held weakly, so that later calls reuse arrays of any size, until a garbage collection frees them. */
-    private @Nullable WeakReference<EntityCopies> spareEntityCopies;
 
     /** Null until needed. */
     @Nullable
@@ -353,19 +348,8 @@ abstract class CopyingScope extends Scope {
         return touches;
     }
 
-    /** Returns empty copies for the {@link #touches} of this call. */
-    EntityCopies emptyEntityCopies() {
-        EntityCopies copies = spareEntityCopies == null ? null : spareEntityCopies.get();
-        if (copies == null) {
-            copies = new EntityCopies();
-            spareEntityCopies = new WeakReference<>(copies);
-        }
-        copies.clear();
-        return copies;
-    }
-
     int touchCount() {
-        return touches == null ? 0 : touches.size();
+        return touches == null ? 0 : touches.all().size();
     }
 
     boolean hasTouched(Object object) {

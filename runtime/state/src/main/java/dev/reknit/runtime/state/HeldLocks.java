@@ -59,7 +59,7 @@ public abstract class HeldLocks {
             "a suspended transaction of this thread has durable objects in it, so the call cannot"
                     + " commit by itself. Make the call before the transaction uses an object, or after it has ended. If the"
                     + " transaction has only queried objects, mark those methods @Checkpointed(readOnly = true);"
-                    + " with shared = exact, the transaction itself must be read-only too";
+                    + " in a shared store, the transaction itself must be read-only too";
 
     /** If more locks than this are held, their keepers are looked up in a set. */
     private static final int MAX_LINEAR_SEARCH = 8;

@@ -96,11 +96,6 @@ public interface Residence {
         ScopeSlot.hasWriteGuards = true;
     }
 
-    /** Returns whether the store has {@code shared = exact}. */
-    default boolean isExact() {
-        return false;
-    }
-
     /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
     default boolean locksForQuery(Class<?> resultType) {
         return false;
@@ -137,7 +132,7 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         default void beforeCommit(UndoLog log, int from) {}
 
-        /** Returns a hash of the changes that the call has made so far to the parts of exact stores. */
+        /** Returns a hash of the changes that the call has made so far to the parts of shared objects. */
         default long hashOfExactChanges(UndoLog log) {
             return 0;
         }

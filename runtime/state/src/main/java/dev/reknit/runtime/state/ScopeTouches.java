@@ -2,9 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.changes.UnlockedUse;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.ReflectedFields;
 import dev.reknit.runtime.state.codecs.Saved;
-import dev.reknit.runtime.state.touches.EntityCopies;
 import dev.reknit.runtime.state.touches.Touch;
 import dev.reknit.runtime.state.touches.TouchUndo;
 import dev.reknit.runtime.state.touches.Wrappers;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * The copies that one checkpointed call has made of objects before passing them to code that does not log its writes.
  * Each copy is a {@link Touch}; {@link Touches} explains the mechanism. A commit compares the objects with them, and a
  * rollback restores them. Each object has at most one touch that is not stale.
- *
- * <p>An object that a call may add to a shared store starts in {@link EntityCopies} instead. That copy becomes a touch
- * when a comparison finds a change, or the object is touched for another reason. No object has both.
  *
  * <p>A <i>replayable</i> call is a journaled call that is logged as a command, so that recovery runs it again. To
  * <i>report</i> a touch is to append an entry for its object to the undo log, by which a commit finds the change. A
@@ -46,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods are called in this order:
  *
  * <ol>
- *   <li>While the body runs: {@link #add}, {@link #addEntity} or {@link #addUnlocked} for each touched object, and
+ *   <li>While the body runs: {@link #add} or {@link #addUnlocked} for each touched object, and
  *       {@link #reportRecent} before a nested journaled call, whose record must follow the changes so far.
  *   <li>For a commit: {@link #report}, and outside a transaction {@link #retainReported}.
  *   <li>For a rollback: {@link #report} and {@link #toRestore} before it, and in a nested scope {@link #rolledBack}
@@ -61,11 +55,7 @@ import org.jspecify.annotations.Nullable;
  * and lock along with its other fields.
  */
 final class ScopeTouches {
-    private final CopyingScope scope;
     private final UndoLog log;
-
-    /** Null until {@link #addEntity} needs it. */
-    private @Nullable EntityCopies entities;
 
     // These three collections are created with the first touch.
 
@@ -94,7 +84,6 @@ final class ScopeTouches {
     private @Nullable Wrappers wrappers;
 
     ScopeTouches(CopyingScope scope) {
-        this.scope = scope;
         this.log = scope.log;
     }
 
@@ -115,48 +104,6 @@ final class ScopeTouches {
         }
         setRecent(touch, touch.currentContents()); // The first use since a nested journaled call.
         return true;
-    }
-
-    /** Like {@link #add}, for an object that is not a part, and probably neither changes nor becomes one. */
-    void addEntity(Object entity, PartLayout layout) {
-        ReflectedFields codec = EntityCopies.codecFor(entity, layout);
-        if (codec == null || !tryAddEntity(entity, codec, log.mark())) {
-            add(entity, layout, /* certain= */ false);
-        }
-    }
-
-    /** Gives an entity a recent copy. Returns false if it has a touch, or differs from its first copy. */
-    private boolean tryAddEntity(Object entity, ReflectedFields codec, int position) {
-        if (byObject.containsKey(entity)) {
-            return false;
-        }
-        if (entities == null) {
-            entities = scope.emptyEntityCopies();
-        }
-        int copy = entities.find(entity);
-        if (copy == EntityCopies.NONE) {
-            entities.add(entity, codec, position);
-        } else if (entities.differs(copy)) {
-            return false;
-        } else {
-            entities.setRecent(copy);
-        }
-        return true;
-    }
-
-    /** Converts the copy of an entity into a touch. */
-    private Touch convert(EntityCopies from, int copy) {
-        Touch touch = from.take(copy, this::append);
-        if (from.isRecent(copy)) {
-            setRecent(touch, touch.before);
-        }
-        return touch;
-    }
-
-    private void convertIfChanged(int copy) {
-        if (entities != null && entities.differs(copy)) {
-            convert(entities, copy);
-        }
     }
 
     /** Copies a part of a durable object that is not locked, unless it has a copy. */
@@ -190,9 +137,6 @@ final class ScopeTouches {
 
     /** Reports the changes made since the last nested journaled call. Called before the next one. */
     void reportRecent() {
-        if (entities != null) {
-            entities.drainRecent(this::convertIfChanged);
-        }
         for (Touch each : recentTouches) {
             MarkRepair.restoreIdentity(each);
             if (each.recent != null && Saved.differs(each.recent)) {
@@ -210,9 +154,6 @@ final class ScopeTouches {
      * matches, because its intermediate contents may have been saved.
      */
     void report() {
-        if (entities != null) {
-            entities.forEach(this::convertIfChanged);
-        }
         for (Touch each : all) {
             MarkRepair.restoreIdentity(each);
             if (each.reported || Saved.differs(each.before)) {
@@ -234,17 +175,12 @@ final class ScopeTouches {
      * are.
      */
     void retainReported() {
-        entities = null;
         all.removeIf(each -> !each.reported);
         all.forEach(each -> each.recent = null); // The changes so far are reported.
     }
 
     /** Withholds the unchanged objects from {@link #adopt} after a rollback, except for the given ones. */
     void retainReportedAnd(Set<Object> objects) {
-        if (entities != null) {
-            objects.forEach(this::findUnlessStale); // Converts their copies.
-            entities = null;
-        }
         all.removeIf(each -> !each.reported && !objects.contains(each.object));
     }
 
@@ -263,9 +199,6 @@ final class ScopeTouches {
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
         restored.removeIf(each -> !mayRestoreElseWarn(each));
-        if (log.completion != null) { // The copies of entities are older than their touches.
-            restored.sort(Comparator.comparingInt(each -> each.position));
-        }
         if (log.touches().isInReplayableCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> !hasOlderEntry(each, oldest));
@@ -320,23 +253,10 @@ final class ScopeTouches {
             each.listedAt = log.mark();
             each.position = Math.min(each.position, log.mark());
         }
-        if (entities != null) {
-            entities.limitPositions(log.mark());
-        }
     }
 
     /** Takes over the touches of an inner scope, except for objects of which this scope has an older copy. */
     void adopt(ScopeTouches inner) {
-        EntityCopies theirs = inner.entities;
-        if (theirs != null) {
-            theirs.forEach(copy -> {
-                // An unchanged entity is copied again.
-                if (theirs.differs(copy)
-                        || !tryAddEntity(theirs.entity(copy), theirs.codec(copy), theirs.position(copy))) {
-                    inner.convert(theirs, copy);
-                }
-            });
-        }
         for (Touch each : inner.all) {
             List<Saved<?, ?>> innerRecent = each.recent;
             Touch own = findUnlessStale(each.object);
@@ -356,45 +276,28 @@ final class ScopeTouches {
 
     // ---- queries
 
-    /** Returns the touches, which omit some of the unchanged objects that are not known to be parts. */
     List<Touch> all() {
         return all;
-    }
-
-    /** Returns the number of copies, with those of entities. */
-    int size() {
-        return all.size() + (entities == null ? 0 : entities.size());
     }
 
     /** Returns whether an object needs no further copy, because it has a recent one that is not stale. */
     boolean hasRecentCopy(Object object) {
         Touch touch = byObject.get(object);
-        if (touch == null && entities != null) {
-            int copy = entities.find(object);
-            return copy != EntityCopies.NONE && entities.isRecent(copy);
-        }
         return touch != null && touch.recent != null && !touch.isStale();
     }
 
     /** Returns whether an object has any copy, even a stale one. */
     boolean hasAnyCopy(Object object) {
-        return byObject.containsKey(object) || (entities != null && entities.find(object) != EntityCopies.NONE);
+        return byObject.containsKey(object);
     }
 
     boolean hasOnlyStaleCopy(Object object) {
         return hasAnyCopy(object) && findUnlessStale(object) == null;
     }
 
-    /**
-     * Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. The
-     * copy of an entity is converted first.
-     */
+    /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
     private @Nullable Touch findUnlessStale(Object object) {
         Touch touch = byObject.get(object);
-        if (touch == null && entities != null) {
-            int copy = entities.find(object);
-            return copy == EntityCopies.NONE ? null : convert(entities, copy);
-        }
         return touch == null || touch.isStale() ? null : touch;
     }
 

@@ -242,57 +242,37 @@ final class Touches {
     }
 
     /**
-     * Copies an untracked object that a call may add to its shared receiver, such as a new order of an unwoven class. It
-     * is a part once a record has it, so a failed commit restores it. If the order kept its id, a repetition could replace
-     * another order. If the thread has locked an object of an exact store, every rollback restores it.
+     * Copies an object that a call may add to a locked shared object, such as a new order, so that every rollback
+     * restores it. If the order kept its id, a repetition could replace another order.
      */
     void touchNewEntity(Object object) {
         LogScope scope = innermostScope();
         if (log.completion == null || scope.isInReadOnly || scope.hasTouched(object) || scope.hasCopied(object)) {
             return;
         }
-        Residence receiver = residenceOf(nearestDurableCall(scope).receiver());
-        if (ScopeSlot.hasWriteGuards && mayJoinExactState(object)) {
+        if (mayJoinSharedState(object)) {
             Depth depth = object instanceof Marked ? Depth.OBJECT : Depth.UNTRACKED;
-            PartWalk.Visitor copy = (part, layout, certain) -> copyIfUnowned(scope, part, certain);
+            PartWalk.Visitor copy = (part, layout, certain) -> copyIfUnowned(scope, part);
             new PartWalk(lockedStates, depth, Set.of(), copy).from(object, /* isStartAPart= */ true);
-        } else if (receiver != null && CopyRules.isCopied(object) && receiver.mayAdd(object)) {
-            copyIfUnowned(scope, object, /* isCertain= */ false);
         }
     }
 
-    /** Skips the calls on objects that are not durable, such as a checkpointed service that assigns ids. */
-    private LogScope nearestDurableCall(LogScope innermost) {
-        LogScope scope = innermost;
-        while (scope.listener() == null && scope.depth > 0) {
-            scope = log.scope(scope.depth - 1);
-        }
-        return scope;
-    }
-
-    private boolean mayJoinExactState(Object entity) {
+    private boolean mayJoinSharedState(Object entity) {
         refreshLockedStates();
         for (int i = 0; i < lockedStates.size(); i++) {
-            Residence owner = residenceOf(lockedStates.get(i).root());
-            if (owner != null && owner.isExact() && owner.mayAdd(entity)) {
+            Object root = lockedStates.get(i).root();
+            Residence owner = root == null ? null : InstanceLock.of(root).residence();
+            if (owner != null && owner.mayAdd(entity)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static @Nullable Residence residenceOf(@Nullable Object object) {
-        return object == null ? null : InstanceLock.of(object).residence();
-    }
-
-    private void copyIfUnowned(LogScope scope, Object part, boolean isCertain) {
+    private void copyIfUnowned(LogScope scope, Object part) {
         if (Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty() && !scope.hasCopied(part)) {
             PartLayout layout = PartLayout.of(part).forWalk(part);
-            if (isCertain) {
-                scope.touches().add(part, layout, /* certain= */ true);
-            } else {
-                scope.touches().addEntity(part, layout);
-            }
+            scope.touches().add(part, layout, /* certain= */ true);
             if (layout.role() == Role.UNWOVEN && EntityTables.mayBeIn(part)) {
                 copyTables(part);
             }
@@ -300,10 +280,6 @@ final class Touches {
     }
 
     private void copyTables(Object entity) {
-        refreshLockedStates();
-        if (lockedStates.isEmpty()) {
-            return;
-        }
         if (entityTables == null) {
             entityTables = new EntityTables();
         }

@@ -158,9 +158,9 @@ public final class StoreSettings {
         return setting == null ? new IllegalArgumentException(reason) : new SettingException(setting, reason);
     }
 
-    /** Returns whether the store has {@code shared = exact}. */
+    /** Returns whether the store is shared. The value {@code exact} means {@code on}. */
     @Internal
-    public boolean isExact() {
-        return text("shared", "").equalsIgnoreCase("exact");
+    public boolean isShared() {
+        return text("shared", "").equalsIgnoreCase("exact") || flag("shared", false);
     }
 }

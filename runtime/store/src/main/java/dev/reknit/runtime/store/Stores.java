@@ -355,7 +355,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
-        joinsByName.put(name, settings.flag(JOIN, settings.isExact()));
+        joinsByName.put(name, settings.flag(JOIN, settings.isShared()));
         return settings;
     }
 

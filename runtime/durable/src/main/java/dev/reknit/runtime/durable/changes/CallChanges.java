@@ -123,8 +123,7 @@ public final class CallChanges implements ChangedObjects {
         foundChange = false;
         try {
             log.changedSince(from, this);
-            // After a reload, a part that an unsaved edit has added looks foreign until that edit is saved.
-            if (pending.uncommittedWrites != null && (foundChange || (metForeign && pending.hasUnlogged()))) {
+            if (pending.uncommittedWrites != null && foundChange) {
                 separateEarlierEdits(log, from);
             }
         } catch (Throwable exhausted) {

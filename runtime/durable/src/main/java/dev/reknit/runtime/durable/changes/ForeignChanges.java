@@ -60,6 +60,7 @@ public final class ForeignChanges {
     /** The objects that each call has written since the last commit. If that fails, they may not be rolled back. */
     private final List<List<Object>> callWrites = new ArrayList<>(0);
 
+    /** Whether the state has no trace of the call whose commit has failed. */
     private boolean isRolledBack;
 
     /** Writes the contents of records into the live parts. */
@@ -236,20 +237,17 @@ public final class ForeignChanges {
                 table.reloaded().removeDecoded(number);
             }
         });
-        boolean isExact = table.reloaded().isExact;
-        boolean hasBase = isIntact || isRolledBack() || state.object().log().last() <= committedPosition;
+        boolean hasBase = isIntact || isRolledBack || state.object().log().last() <= committedPosition;
         LocalEdits local = new LocalEdits(
                 table,
                 state.object().types(),
                 objects,
                 patch.unfinished(),
-                isExact ? edits::contains : this::isReported,
-                () -> hasBase ? readStored(isRolledBack() ? committedPosition : Long.MAX_VALUE) : null,
-                !isExact && (isIntact || isRolledBack()));
-        if (!isIntact && !isExact) {
-            local.afterFailure(uncommittedWrites());
-        } else if (!isIntact && !isRolledBack()) { // A new entity has kept an id that may belong to another one by now.
-            uncommittedWrites().stream()
+                edits,
+                () -> hasBase ? readStored(isRolledBack ? committedPosition : Long.MAX_VALUE) : null);
+        if (!isIntact && !isRolledBack) { // A new entity has kept an id that may belong to another one by now.
+            callWrites.stream()
+                    .flatMap(List::stream)
                     .filter(each -> table.isNumberedAfter(each, highestCommitted))
                     .forEach(each -> table.reloaded().addReplaced(each, table));
         }
@@ -261,47 +259,13 @@ public final class ForeignChanges {
         isRolledBack = true;
     }
 
-    /** Returns whether the state has no trace of the call whose commit has failed. */
-    public boolean isRolledBack() {
-        return isRolledBack;
-    }
-
-    /** Returns whether a change outside of calls is known, or is found in a part that a caller holds. */
-    public boolean mayHaveEdits() {
-        boolean unused = state.watchList().suspend(state::compareBeforeCall);
-        return pending.hasUnlogged();
-    }
-
-    /** Returns whether a part may have been changed outside of calls since the last commit. */
-    public boolean hasUncommittedEdits() {
-        if (state.object().isReady()) {
-            findEdits();
-        }
-        return !edits().isEmpty();
-    }
-
-    /** Finds the edits of the untracked parts that callers hold, before a call mixes its own writes with them. */
-    public void findEditsBeforeCall() {
-        if (state.watchList().hasHandedOut()) {
-            // This takes the fingerprints of the parts that the last call has saved, which would otherwise seem edited.
-            runUntracked(() -> verifications.verifyRecord(pending.found));
-        }
-        findEdits();
-    }
-
-    private void findEdits() {
-        if (state.watchList().hasHandedOut()) {
-            runUntracked(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
-        }
-    }
-
     /** Returns the modifiable set of objects whose changes no undo log has reported since the last commit. */
     public Set<Object> edits() {
         pending.drainOutsideWrites();
         return edits;
     }
 
-    /** Returns the {@link #edits} of an exact store, after comparing all its untracked parts. */
+    /** Returns the {@link #edits} after comparing all untracked parts. */
     public Set<Object> compareAll() {
         runUntracked(() -> verifications.advance(/* fileBytes= */ Long.MAX_VALUE));
         runUntracked(state::compareIfSmall);
@@ -332,16 +296,6 @@ public final class ForeignChanges {
         return state.table().isKnown(part) && !state.table().isNumberedAfter(part, highestCommitted);
     }
 
-    /** Returns the objects that calls have written since the last commit. */
-    public List<Object> uncommittedWrites() {
-        return callWrites.stream().flatMap(List::stream).toList();
-    }
-
-    private boolean isReported(Object part) {
-        return edits().contains(part)
-                || (pending.changed().isKnown() && pending.changed().has(part));
-    }
-
     /** Reads the stored state; null if its files are no longer available, or it is beyond a journal position. */
     private @Nullable StoredGraph readStored(long until) {
         ObjectContext object = state.object();
@@ -366,10 +320,12 @@ public final class ForeignChanges {
         }
     }
 
-    /** Makes the unsaved changes that a reload has kept pending again. Returns false if it may have lost others. */
-    public boolean resumeEdits(GraphDecoding reloaded) {
-        return state.watchList()
-                .suspend(() -> LocalEdits.findKept(reloaded.loader(), state.table(), pending.foundOutside));
+    /** Notes the edits that other threads have made during a reload, while no table was tracking the parts. */
+    public void findEditsDuring(GraphDecoding reloaded) {
+        boolean unused = state.watchList().suspend(() -> {
+            LocalEdits.findDuring(reloaded.loader(), state.table(), pending.foundOutside);
+            return true;
+        });
     }
 
     /** Returns a hash of the generic field types of the state's classes, which a record's writer must share. */

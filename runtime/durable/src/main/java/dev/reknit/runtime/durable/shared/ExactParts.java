@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces {@code shared = exact} for one object: only the thread that has locked it may change its parts. Guarded by
- * the object's lock, except for {@link #check}.
+ * Ensures that only the thread that has locked a shared object changes its parts. Guarded by the object's lock, except
+ * for {@link #check}.
  *
  * <p>Barriers reject a write to a tracked part. All other parts are compared when the object is locked or updated, and
  * when a call commits. An <i>edit</i>, a change without the lock, is always undone in the same way: the image is
@@ -142,7 +142,7 @@ final class ExactParts {
 
     private RefusedCallException refusal(Object part) {
         return new RefusedCallException("A change to a " + SharedCall.typeOf(part) + " of " + state()
-                + " is not stored: with shared = exact, it needs the lock of that object. Get and change the part in"
+                + " is not stored: in a shared store, it needs the lock of that object. Get and change the part in"
                 + " one @Journaled or @Atomic method or transaction, or change a copy");
     }
 

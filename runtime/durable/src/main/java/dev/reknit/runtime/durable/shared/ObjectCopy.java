@@ -6,7 +6,6 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -19,9 +18,7 @@ import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.LiveParts;
-import dev.reknit.runtime.encoding.read.LocalEdits;
 import dev.reknit.runtime.encoding.read.ReturnedCollections;
-import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
@@ -30,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +59,8 @@ final class ObjectCopy {
     /** What the constructor has left in the object, which a reload restores before it recovers the state. */
     private final ConstructedState constructed;
 
-    /** Null unless the store is exact. */
-    final @Nullable ExactParts exact;
+    /** Rejects changes without the lock. */
+    final ExactParts exact;
 
     private volatile DurableObject durable;
 
@@ -87,12 +83,6 @@ final class ObjectCopy {
 
     /** The state that the running reload reads; null unless it keeps parts. */
     private @Nullable GraphDecoding reloaded;
-
-    /** Null until a failed call has caused a reload that replaces an edited part. */
-    private @Nullable DetachedParts detachedParts;
-
-    /** The number of reloads that have kept an edit since the last commit. */
-    private int reloadsWithEdits;
 
     /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
     private record Former(ForeignChanges numbering, LiveParts parts) {}
@@ -170,15 +160,9 @@ final class ObjectCopy {
         this.wasSaved = isSaved(durable);
         this.isPristine = !wasSaved;
         this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
-        this.exact = home.isExact && !durable.type().isOfRuntime() ? new ExactParts(this) : null;
+        this.exact = new ExactParts(this);
         durable.context().extend(extension);
-        ifExact(ExactParts::guard);
-    }
-
-    void ifExact(Consumer<ExactParts> action) {
-        if (exact != null) {
-            action.accept(exact);
-        }
+        exact.guard();
     }
 
     // ---- the two counters
@@ -239,7 +223,7 @@ final class ObjectCopy {
     }
 
     private void catchUpOrReload(Version version) {
-        ifExact(ExactParts::findEdits);
+        exact.findEdits();
         boolean isIntact = !image.isDiscarded();
         if (tryCatchUp(version)) {
             reloadedWithoutNewFile = false;
@@ -248,10 +232,6 @@ final class ObjectCopy {
         reloadedWithoutNewFile = true; // Stays set if the reload fails.
         reload(version.open(), isIntact);
         reloadedWithoutNewFile = !noteNewestFile();
-        // An edit prevents catching up. One that no call follows, as that of a lazy getter, is therefore committed.
-        if (!foreignChanges().edits().isEmpty() && ++reloadsWithEdits % 2 == 0) {
-            extension.commitLater(() -> {});
-        }
     }
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
@@ -349,12 +329,7 @@ final class ObjectCopy {
     private void reload(Image next, boolean isIntact) {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
-        boolean losesChanges = !isIntact && wasSaved && foreignChanges().hasUncommittedEdits();
-        if (!isIntact && detachedParts != null && !foreignChanges().isRolledBack()) {
-            detachedParts.failed(
-                    foreignChanges().uncommittedWrites(), former.unsaved().table());
-        }
-        losesChanges |= closeFormer(former, next);
+        closeFormer(former, next);
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
             List<String> formerNames = store.contents()
@@ -377,19 +352,10 @@ final class ObjectCopy {
             replaceDurable(former, successor, store);
             successor.listen(formerNames);
             refill(former, successor, initial);
-            losesChanges &= reloaded == null || !foreignChanges().resumeEdits(reloaded);
-            LocalEdits edits = replacedState == null ? null : replacedState.parts.edits();
-            noteDetached(edits == null || isIntact || exact != null ? List.of() : edits.detached());
-            if (exact != null) {
-                exact.reloaded();
-                losesChanges = false;
-            } else if (edits != null && edits.isAnyOverwritten(losesChanges)) {
-                ObjectContext closed = former.context(); // Each loss is reported, not only the first of the store.
-                closed.store().report(StoreCode.CHANGE_AFTER_CLOSE, closed, closed.whyNotReady());
-                losesChanges = false;
-            } else if (edits != null && edits.overwrites && isIntact) {
-                former.context().store().report(StoreCode.SHARED_CHANGE_OVERWRITTEN, former.context());
+            if (reloaded != null) {
+                foreignChanges().findEditsDuring(reloaded);
             }
+            exact.reloaded();
             isPristine = !isSaved;
             wasSaved = isSaved;
             image = next;
@@ -400,33 +366,16 @@ final class ObjectCopy {
         } finally {
             replacedState = null;
             reloaded = null;
-            if (losesChanges) {
-                former.context().store().reportLateChange(former.context());
-            }
         }
     }
 
-    private void noteDetached(List<Object> replaced) {
-        if (detachedParts == null && !replaced.isEmpty()) {
-            detachedParts = new DetachedParts();
-        }
-        if (detachedParts != null) {
-            detachedParts.reloaded(replaced, durable.unsaved().table());
-        }
-    }
-
-    /** Closes the {@code DurableObject} that a reload replaces, and returns whether it has unsaved changes. */
-    private boolean closeFormer(DurableObject former, Image next) {
-        boolean isIntact = !image.isDiscarded();
-        boolean hasUnlogged = former.unsaved().pending().hasUnlogged();
-        noteOwnChanges(former, isIntact, hasUnlogged);
-        boolean hasChanges =
-                isIntact && wasSaved && foreignChanges().mayHaveEdits() && findChanges(/* isThorough= */ false);
+    /** Closes the {@code DurableObject} that a reload replaces. */
+    private void closeFormer(DurableObject former, Image next) {
+        noteOwnChanges(former, !image.isDiscarded(), former.unsaved().pending().hasUnlogged());
         loading = next;
         image.discard();
         former.end("another process has changed it, so it was reloaded. Change it only through its methods");
         former.store().claims().leave(former);
-        return hasChanges;
     }
 
     /**
@@ -468,7 +417,7 @@ final class ObjectCopy {
         successor.origin().succeed(former.origin());
         store.claims().claim(successor);
         durable = successor;
-        ifExact(ExactParts::guard);
+        exact.guard();
         isPristine = false; // Stays cleared if the reload fails after it has begun to change the object.
     }
 
@@ -504,7 +453,7 @@ final class ObjectCopy {
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
         ForeignChanges unused = foreignChanges(); // Created now, to see the first record of a new object.
-        durable.unsaved().table().reloaded().isExact = exact != null;
+        durable.unsaved().table().reloaded().isShared = true;
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
@@ -531,17 +480,9 @@ final class ObjectCopy {
 
     // ---- commits and checkpoints
 
-    /** As {@link DetachedParts#check}. */
-    void checkDetached(List<Object> written) {
-        if (detachedParts != null) {
-            detachedParts.check(written, durable);
-        }
-    }
-
     /** Notes that the database has committed all writes of this process. */
     void committed() {
         foreignChanges().committed();
-        reloadsWithEdits = 0;
     }
 
     /**
@@ -637,7 +578,7 @@ final class ObjectCopy {
         try {
             noteIfPart(unsavedResult);
             // No stored state could show later that a difference is only the trace of such a call.
-            if (exact != null && (image.isDiscarded() || (hasRolledBack && !isSaved(durable)))) {
+            if (image.isDiscarded() || (hasRolledBack && !isSaved(durable))) {
                 exact.acceptChanges();
             }
             boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();

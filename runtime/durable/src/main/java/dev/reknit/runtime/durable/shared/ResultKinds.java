@@ -98,7 +98,7 @@ final class ResultKinds {
         });
     }
 
-    static boolean isCollection(Object object) {
+    private static boolean isCollection(Object object) {
         return object instanceof Collection || object instanceof Map;
     }
 

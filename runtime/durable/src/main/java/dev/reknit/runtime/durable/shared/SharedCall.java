@@ -137,7 +137,6 @@ final class SharedCall implements Residence.Completion {
                 throw outdatedPart(part);
             }
         }
-        objects().forEach(each -> each.copy().checkDetached(written));
     }
 
     private boolean isInLockedObject(Object part) {
@@ -188,8 +187,7 @@ final class SharedCall implements Residence.Completion {
 
     @Override
     public long hashOfExactChanges(UndoLog log) {
-        Stream<ExactParts> exact = objects().flatMap(each -> Stream.ofNullable(each.copy().exact));
-        return exact.mapToLong(each -> each.hashOfChanges(log)).sum();
+        return objects().mapToLong(each -> each.copy().exact.hashOfChanges(log)).sum();
     }
 
     private Stream<SharedObject> objects() {
@@ -300,7 +298,7 @@ final class SharedCall implements Residence.Completion {
         /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
         private void completeRow(Locked locked) {
             SharedObject object = locked.object;
-            object.copy().ifExact(exact -> exact.beforeCommit(UndoLog.current()));
+            object.copy().exact.beforeCommit(UndoLog.current());
             boolean isRemoved = object.isRemovedByThisThread();
             if (isRemoved) {
                 writeRemoval(locked);

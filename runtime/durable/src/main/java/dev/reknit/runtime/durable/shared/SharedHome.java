@@ -99,7 +99,6 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final ObjectAssembly assembly;
     private final String name;
     private final SharedStore store;
-    final boolean isExact;
     private final Environment environment;
     private final StoreContext.Monitoring monitoring;
     private final Map<Identity, Owned> ownedObjects = new ConcurrentHashMap<>();
@@ -119,9 +118,6 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     /** The names of the classes that were checked for transient fields that are never reset. */
     private final Set<String> checkedForCaches = ConcurrentHashMap.newKeySet();
-
-    /** The names of the classes whose edits outside of calls have been logged. */
-    final Set<String> editedClasses = ConcurrentHashMap.newKeySet();
 
     /** Null if the store cannot read the objects of other processes. */
     private final @Nullable UnclaimedNames unclaimed;
@@ -170,7 +166,6 @@ public final class SharedHome extends StoreHome implements Viewed {
         this.others = others;
         this.assembly = assembly;
         this.name = settings.name();
-        this.isExact = settings.isExact();
         this.store = store;
         this.environment = environment;
         this.unclaimed = store instanceof VersionedStore versioned

@@ -7,12 +7,10 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
-import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
 import dev.reknit.runtime.durable.context.MovableObject;
-import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.lifecycle.Activation;
@@ -26,7 +24,6 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.write.ReloadedParts;
-import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
@@ -109,9 +106,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private volatile @Nullable DurableObject committedRecovery;
 
-    /** Counts the suspected edits since the last warning. Each costs a search, so ever fewer are examined. */
-    private long suspects;
-
     SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
         this.home = home;
         this.store = store;
@@ -159,40 +153,21 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
                 limitNanos,
                 remainingNanos -> call.in(store).transaction().lock(subject, copy.image(), remainingNanos));
         takeLock.run();
-        copy.ifExact(ExactParts::findEdits);
+        copy.exact.findEdits();
         if (!copy.hasEnded() && !version.isIn(copy.image())) {
             boolean isUpdated = copy.update(version);
             assert isUpdated : "a locked version is readable";
         }
         copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
-            ForeignChanges changes = copy.foreignChanges();
-            changes.findEditsBeforeCall();
-            if (copy.exact != null && Residence.Completion.current() == call) { // Not for the runtime's own work.
+            if (Residence.Completion.current() == call) { // Not for the runtime's own work.
                 copy.exact.beforeCall();
-            } else if (copy.exact == null && hasUnlogged()) {
-                changes.edits().stream().filter(changes::isCommitted).forEach(each -> reportEdit(each, changes));
             }
             SharedCall.Rows callRows = call.in(store);
             callRows.add(this, version, copy.image());
             rows = callRows;
             holder = Thread.currentThread();
             copy.beginChanges();
-        }
-    }
-
-    /** Logs the first edit of each class, and has a rollback of this thread's transaction log that the edit stays. */
-    private void reportEdit(Object part, ForeignChanges changes) {
-        ObjectContext context = copy.durable().context();
-        String type = SharedCall.typeOf(part);
-        boolean isSearched = !home.editedClasses.contains(type) && (++suspects < 8 || Long.bitCount(suspects) == 1);
-        if (isSearched && !changes.confirm(Set.of(part)).isEmpty() && home.editedClasses.add(type)) {
-            suspects = 0;
-            context.store().report(StoreCode.SHARED_EDIT_OUTSIDE_CALL, context, type);
-        }
-        if (home.editedClasses.contains(type)) {
-            Runnable report = () -> context.store().report(StoreCode.SHARED_EDIT_NOT_ROLLED_BACK, context);
-            Deciders.of(home.environment()).onRollback(report);
         }
     }
 
@@ -316,7 +291,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void returned(Object result) {
         copy.returnedByCall(result);
-        if (isExact() && HeldLocks.current() instanceof AtomicUnit unit && !unit.isCalling()) {
+        if (HeldLocks.current() instanceof AtomicUnit unit && !unit.isCalling()) {
             // The caller may have begun before its transaction's first call, and then runs without barriers.
             TouchLog.passing(result, /* callee= */ null, UndoLog.current());
         }
@@ -328,11 +303,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return (entity instanceof Marked || ReloadedParts.isUnwoven(entity))
                 && !state.table().isKnown(entity)
                 && state.object().types().isSubtypeOfAllowed(entity.getClass());
-    }
-
-    @Override
-    public boolean isExact() {
-        return copy.exact != null;
     }
 
     /** Returns whether the state may have changes that no journaled call has made, and that no record has yet. */
@@ -445,8 +415,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     /**
-     * Commits, in the background, what the next call would commit, and then runs a task. That is an edit outside of
-     * calls, or the outcome record that a two-phase transaction has appended after it ended.
+     * Commits, in the background, the outcome record that a two-phase transaction has appended after it ended, and then
+     * runs a task.
      */
     void commitLater(Runnable then) {
         // After a failure, the database that has decided the transaction keeps its outcome for the next load.
@@ -463,7 +433,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public boolean locksForQuery(Class<?> resultType) {
-        if (copy.exact == null || !CopyRules.mayBeMutable(resultType) || Activation.isActive()) {
+        if (!CopyRules.mayBeMutable(resultType) || Activation.isActive()) {
             return false;
         }
         Deciders databases = Deciders.of(home.environment());
@@ -630,7 +600,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void factoryReturned() {
         copy.constructed().factoryReturned();
-        copy.ifExact(exact -> copy.betweenReloads(exact::acceptChanges));
+        copy.betweenReloads(copy.exact::acceptChanges);
     }
 
     @Override

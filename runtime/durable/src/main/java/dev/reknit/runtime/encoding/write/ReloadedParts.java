@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReloadedParts {
     private final NumberSet decoded = new NumberSet();
 
-    /** Whether the graph is in a store with {@code shared = exact}. */
-    public boolean isExact;
+    /** Whether the graph is that of a shared object. */
+    public boolean isShared;
 
     /**
      * Maps each replaced object to its former number, which its successor has taken over. The keys are held weakly and
@@ -87,9 +87,9 @@ public final class ReloadedParts {
         }
     }
 
-    /** Keeps a part of an earlier state out of an exact store, since it may have a rejected edit or lack a change. */
+    /** Keeps a part of an earlier state out of a shared object, since it may have a rejected edit or lack a change. */
     public void checkAdded(Object part) {
-        if (isExact && (isReplaced(part) || Keeper.isOrphan(part)) && !FixedObjects.isFixed(part)) {
+        if (isShared && (isReplaced(part) || Keeper.isOrphan(part)) && !FixedObjects.isFixed(part)) {
             throw new RefusedCallException("The call was rolled back: it would store an outdated "
                     + part.getClass().getTypeName() + ". Get and change the part in one transaction, or change a copy");
         }

@@ -88,16 +88,6 @@ public final class Touch {
         }
     }
 
-    /** Creates an uncertain touch from an earlier copy of an object that then had no owner and no lock. */
-    Touch(Saved<?, ?> contents, long mark, int position) {
-        this.mark = mark;
-        this.claim = 0;
-        this.lock = null;
-        this.object = contents.object();
-        this.position = position;
-        before = List.of(contents);
-    }
-
     /** Returns whether restoring this copy could undo the change of another call. */
     public boolean isStale() {
         return unlocked != null && unlocked.isOverlapped(object);
