@@ -149,13 +149,18 @@ public final class Views extends Serializer {
         from.refill(shown(existing));
     }
 
-    /** Returns the backing collection, which is the first field in the serialized form of a view. */
+    /** Returns the backing collection, which is the first field in the serialized form of a view, or its stand-in. */
     @Override
     public Object shown(Object view) {
         Object backing = Shown.by(view).get(0);
         // The serialized form has only a proxy in place of a collection of List.of and the like.
         boolean isProxy = backing.getClass().getName().equals("java.util.CollSer");
-        return isProxy ? Copies.BY_VIEW.computeIfAbsent(view, Copies::of) : backing;
+        if (isProxy) {
+            return Copies.BY_VIEW.computeIfAbsent(view, Copies::of);
+        }
+        // In place of a view of a random-access list, it has a new view of the same list each time.
+        boolean mayBeNew = backing instanceof List && ALL.containsKey(backing.getClass());
+        return mayBeNew ? Copies.BY_VIEW.computeIfAbsent(view, any -> backing) : backing;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.write;
 
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.jdk.Views;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;
@@ -36,12 +37,20 @@ public final class ComparedObjects extends IdentityTable {
         return !(object instanceof TrackedCollection) && Serializers.of(object).changes();
     }
 
+    /**
+     * Returns whether the record of an object can change. That of a view only refers to its collection, which is
+     * compared separately. Its bytes may differ nevertheless, if it refers to a {@linkplain Views#shown stand-in}.
+     */
+    private static boolean mayDiffer(Object object) {
+        return isCompared(object) && !(Serializers.of(object) instanceof Views);
+    }
+
     /** Reports the objects that have changed or cannot be saved, except those that are known to have changed. */
     public void compare(TrialEncoding trial, Predicate<Object> known, Consumer<Object> changed) {
         comparedBytes = 0;
         for (int i = 0; i < places(); i++) {
             Object object = at(i);
-            if (object != null && !known.test(object) && isCompared(object)) {
+            if (object != null && !known.test(object) && mayDiffer(object)) {
                 boolean same = renewAndMatch(trial, i, object);
                 if (!same) {
                     changed.accept(object);
@@ -64,7 +73,7 @@ public final class ComparedObjects extends IdentityTable {
             TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
         for (int i = from; i < Math.min(to, places()); i++) {
             Object object = at(i);
-            if (object != null && !skipped.test(object) && isCompared(object)) {
+            if (object != null && !skipped.test(object) && mayDiffer(object)) {
                 boolean same = renewAndMatch(trial, i, object);
                 if (!same && fingerprint(i) != NO_FINGERPRINT) {
                     changed.accept(object);
