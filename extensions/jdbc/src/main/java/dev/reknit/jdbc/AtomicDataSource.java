@@ -1,5 +1,7 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
+import dev.reknit.jdbc.connection.DirectConnections;
 import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.runtime.Environment;
 import java.io.PrintWriter;
@@ -18,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * DataSource database = AtomicDataSource.of(pool);
  * }</pre>
  *
- * <p>With the store property {@code joinTransactions}, every call on a durable object joins the surrounding
- * transaction, and not only an atomic one. Objects follow a rollback to a savepoint.
+ * <p>Every call on a durable object joins the surrounding transaction, unless its store has {@code joinTransactions =
+ * off}. Objects follow a rollback to a savepoint.
  *
  * <p>Every connection takes part, whether plain JDBC, Spring or an object-relational mapper asks for it. A
  * {@link dev.reknit.Locked} method that is called inside one of its transactions holds the lock until that ends.
@@ -41,7 +43,8 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
      */
     public static AtomicDataSource of(DataSource target) {
         Environment environment = Environment.current();
-        if (target instanceof AtomicDataSource wrapped) {
+        AtomicDataSource wrapped = DataSources.of(environment).wrapperOf(target);
+        if (wrapped != null) {
             return wrapped.source.belongsTo(environment) ? wrapped : of(wrapped.target);
         }
         AtomicDataSource created = new AtomicDataSource(target, environment);
@@ -55,12 +58,13 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
 
     @Override
     public Connection getConnection() throws SQLException {
-        return source.getConnection();
+        return DirectConnections.areAsked() ? target.getConnection() : source.getConnection();
     }
 
     @Override
     public Connection getConnection(String user, String password) throws SQLException {
-        return source.open(() -> target.getConnection(user, password));
+        Opener opener = () -> target.getConnection(user, password);
+        return DirectConnections.areAsked() ? opener.open() : source.open(() -> DirectConnections.open(opener));
     }
 
     @Override

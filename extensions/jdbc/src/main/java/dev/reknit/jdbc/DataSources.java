@@ -26,6 +26,7 @@ public final class DataSources {
 
     private final Map<String, DataSource> registered = new ConcurrentHashMap<>();
     private final IdentityHashMap<DataSource, Connections> reserved = new IdentityHashMap<>();
+    private final IdentityHashMap<DataSource, AtomicDataSource> aliases = new IdentityHashMap<>();
     private volatile @Nullable Function<String, @Nullable DataSource> resolver;
 
     private DataSources() {}
@@ -54,8 +55,32 @@ public final class DataSources {
      *
      * @hidden Internal; not part of the API.
      */
-    public void retire(AtomicDataSource dataSource) {
+    public synchronized void retire(AtomicDataSource dataSource) {
         dataSource.source().retire();
+        aliases.values().removeIf(dataSource::equals);
+    }
+
+    /**
+     * Declares that a proxy only forwards to an atomic data source.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public synchronized void alias(DataSource proxy, AtomicDataSource dataSource) {
+        aliases.put(proxy, dataSource);
+    }
+
+    /**
+     * Sets whether calls expect to use an atomic data source before they have asked it for a connection.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void rank(AtomicDataSource dataSource, boolean isPrimary) {
+        dataSource.source().setPrimary(isPrimary);
+    }
+
+    /** Returns the atomic data source that a data source is or stands for; null if there is none. */
+    synchronized @Nullable AtomicDataSource wrapperOf(DataSource dataSource) {
+        return dataSource instanceof AtomicDataSource itself ? itself : aliases.get(dataSource);
     }
 
     @Nullable
@@ -67,8 +92,8 @@ public final class DataSources {
 
     /** Returns the shared connections of a data source, which the caller has to close. */
     synchronized Connections connections(DataSource dataSource) {
-        DataSource pool =
-                dataSource instanceof AtomicDataSource joined ? joined.source().target() : dataSource;
+        AtomicDataSource wrapper = wrapperOf(dataSource);
+        DataSource pool = wrapper == null ? dataSource : wrapper.source().target();
         reserved.values().removeIf(Connections::isClosed);
         return reserved.compute(pool, (key, known) -> known == null ? Connections.reserved(pool) : known.retain());
     }

@@ -1,6 +1,7 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.Coordinator;
 import dev.reknit.jdbc.transaction.EnlistingPools;
@@ -248,7 +249,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         private void enlistDatabase() {
             try {
                 checkEnlisting();
-                database.target().getConnection().close();
+                database.borrow().close();
             } catch (SQLException unavailable) {
                 throw new StoreException(
                         "An atomic method was not called, because its transaction got no connection of " + database
@@ -258,7 +259,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         }
 
         @Override
-        public @Nullable Connection connection(TransactionSource source, JoinedConnection.Opener opener)
+        public @Nullable Connection connection(TransactionSource source, Opener opener)
                 throws SQLException {
             try {
                 ManagedTransaction own = own();
@@ -320,18 +321,6 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                 return isActive;
             } catch (RollbackException | SystemException | IllegalStateException ending) {
                 return false;
-            }
-        }
-
-        @Override
-        public void onRollback(Runnable task) {
-            try {
-                ManagedTransaction own = own();
-                if (own != null && !own.isEnding()) {
-                    own.onRollback(task);
-                }
-            } catch (SystemException broken) {
-                // The task only reports, and the call that has just ended must not fail for it.
             }
         }
 

@@ -70,7 +70,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public @Nullable SharedStore share(StoreSettings settings) {
-        if (!settings.isShared()) {
+        if (!settings.text(SHARED, "").equalsIgnoreCase("exact") && !settings.flag(SHARED, false)) {
             return null;
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);

@@ -120,10 +120,11 @@ public final class Wire implements DataSource {
     private <T> T proxy(Class<T> type, T target, Connection own) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, given) -> {
             Connection connection = target instanceof Connection itself ? itself : own;
-            boolean isMessage =
-                    method.getName().startsWith("execute") || method.getName().equals("commit");
+            boolean isRollback = given != null && "ROLLBACK".equals(given[0]);
+            boolean isMessage = (method.getName().startsWith("execute") && !isRollback)
+                    || method.getName().equals("commit");
             int message = isMessage ? messages.incrementAndGet() : 0;
-            if (method.getName().equals("commit")) {
+            if (method.getName().equals("commit") || (isMessage && given != null && "COMMIT".equals(given[0]))) {
                 beforeCommit.getAndSet(() -> {}).run();
             }
             if (isMessage && message == beforeMessage) {

@@ -4,8 +4,8 @@ import dev.reknit.spring.ReknitProperties.Transactions;
 import dev.reknit.spring.internal.advice.ClientGuards;
 import dev.reknit.spring.internal.advice.PolicyAdvisor;
 import dev.reknit.spring.internal.advice.StepTransactions;
+import dev.reknit.spring.internal.advice.UnjoinedTransactions;
 import dev.reknit.spring.internal.stores.AtomicWrapping;
-import dev.reknit.spring.internal.stores.ContextLifecycle;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -44,13 +44,27 @@ public class ReknitAutoConfiguration {
         return new ReknitApplication(context);
     }
 
-    @Bean
-    @ConditionalOnProperty("reknit.jdbc.atomic")
-    static AtomicWrapping reknitAtomicWrapping(ConfigurableListableBeanFactory beans) {
-        if (!ContextLifecycle.HAS_JDBC) {
-            throw new IllegalStateException("reknit.jdbc.atomic = true needs the dependency dev.reknit:reknit-jdbc");
+    /** A class of its own, because the types of its beans cannot be loaded without their libraries. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "dev.reknit.jdbc.AtomicDataSource")
+    @ConditionalOnProperty(name = "reknit.jdbc.atomic", matchIfMissing = true)
+    static class JdbcConfiguration {
+        @Bean
+        static AtomicWrapping reknitAtomicWrapping(ConfigurableListableBeanFactory beans) {
+            return new AtomicWrapping(beans);
         }
-        return new AtomicWrapping(beans);
+    }
+
+    /** Keeps calls out of the transactions that {@link JdbcConfiguration} cannot join. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(
+            name = {"dev.reknit.runtime.atomic.Deciders", "org.springframework.transaction.TransactionExecutionListener"})
+    @ConditionalOnProperty(name = "reknit.jdbc.atomic", matchIfMissing = true)
+    static class TransactionConfiguration {
+        @Bean
+        static UnjoinedTransactions reknitUnjoinedTransactions(ConfigurableListableBeanFactory beans) {
+            return new UnjoinedTransactions(beans.containsBean("reknitAtomicWrapping"));
+        }
     }
 
     @Bean

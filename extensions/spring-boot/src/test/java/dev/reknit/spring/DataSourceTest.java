@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
-import dev.reknit.Journaled;
 import dev.reknit.Locked;
 import jakarta.annotation.PreDestroy;
 import java.nio.file.Path;
@@ -46,11 +45,6 @@ class DataSourceTest {
         @Atomic
         int add(int amount) {
             return total += amount;
-        }
-
-        @Journaled
-        int count() {
-            return ++total;
         }
 
         @PreDestroy
@@ -116,29 +110,10 @@ class DataSourceTest {
     }
 
     @Test
-    void joinTransactions_rollsBackAJournaledCall(@TempDir Path folder) {
-        application
-                .withPropertyValues(
-                        "reknit.stores.default.folder=" + folder,
-                        "reknit.stores.default.join-transactions=true",
-                        "reknit.jdbc.atomic=true")
-                .run(context -> {
-                    Till till = context.getBean(Till.class);
-                    new TransactionTemplate(new DataSourceTransactionManager(context.getBean(DataSource.class)))
-                            .executeWithoutResult(status -> {
-                                till.count();
-                                status.setRollbackOnly();
-                            });
-                    assertThat(till.count()).isOne();
-                });
-    }
-
-    @Test
     void atomic_rollsBackRowsAndObjectsTogether(@TempDir Path folder) {
         application
                 .withPropertyValues(
                         "reknit.stores.default.folder=" + folder,
-                        "reknit.jdbc.atomic=true",
                         "reknit.jdbc.commit-timeout=1m")
                 .run(context -> {
                     DataSource database = context.getBean(DataSource.class);

@@ -128,7 +128,7 @@ class JtaTest {
     void transactionalMethod_commitsOrRollsBackTheObjectWithBothDatabases(Class<?> primary, @TempDir Path folder) {
         new ApplicationContextRunner()
                 .withUserConfiguration(Application.class, primary)
-                .withPropertyValues("reknit.stores.default.folder=" + folder, "reknit.jdbc.atomic=true")
+                .withPropertyValues("reknit.stores.default.folder=" + folder)
                 .run(context -> {
                     List<JdbcTemplate> databases = List.of(
                             new JdbcTemplate(context.getBean("orders", DataSource.class)),

@@ -58,8 +58,8 @@ class MetadataTest {
         add(
                 "reknit.jdbc.atomic",
                 Boolean.class.getName(),
-                "Whether rows of the primary DataSource commit together with durable objects.",
-                false);
+                "Whether the rows of each DataSource commit together with durable objects.",
+                true);
         add(
                 "reknit.jdbc.commit-timeout",
                 Duration.class.getName(),

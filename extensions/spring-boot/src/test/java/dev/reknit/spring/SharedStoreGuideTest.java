@@ -147,7 +147,6 @@ class SharedStoreGuideTest {
                     .withUserConfiguration(Application.class)
                     .withPropertyValues(
                             "rows.url=" + server.newSchemaUrl(),
-                            "reknit.jdbc.atomic=true",
                             "reknit.stores.default.type=jdbc",
                             "reknit.stores.default.shared=on");
             runner.run(context -> {

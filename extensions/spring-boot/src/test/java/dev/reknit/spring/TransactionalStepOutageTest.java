@@ -66,7 +66,6 @@ class TransactionalStepOutageTest {
                     .withUserConfiguration(Application.class)
                     .withPropertyValues(
                             "rows.url=" + started.newSchemaUrl(),
-                            "reknit.jdbc.atomic=true",
                             "reknit.stores.default.type=jdbc",
                             "reknit.stores.default.shared=on")
                     .run(context -> {

@@ -52,7 +52,7 @@ final class TransactionMistakes {
                             durable(
                                     COUNT
                                             + "@Atomic void add(java.sql.Statement sql) throws Exception { n++; sql.executeUpdate(\"delete from t\"); }"),
-                            "WARNING|enlist it with an AtomicDataSource|or change it when the call has returned",
+                            "ERROR|enlist it with an AtomicDataSource|or change it when the call has returned",
                             "2",
                             caller(
                                     "data.next(); ((java.sql.Statement) java.lang.reflect.Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {java.sql.Statement.class}, (proxy, method, arguments) -> 1)).executeUpdate(\"delete from t\");",

@@ -80,7 +80,6 @@ class SharedExamplesTest {
                 reknit.store.default.type = jdbc
                 reknit.store.default.url = %s
                 reknit.store.default.shared = on
-                reknit.store.default.joinTransactions = on
                 """.formatted(database.newSchemaUrl());
     }
 

@@ -131,7 +131,7 @@ public final class Connections implements AutoCloseable {
         boolean hikari = HikariOverflow.supports(pool);
         return new Connections(
                 pool,
-                () -> Session.of(pool.getConnection()),
+                () -> Session.of(DirectConnections.open(pool::getConnection)),
                 hikari ? () -> HikariOverflow.open(pool) : null,
                 maxIdle,
                 hikari,

@@ -167,6 +167,11 @@ public final class Database implements AutoCloseable {
         return server.connections.pool == pool;
     }
 
+    /** Returns a data source with these connections; null if they come from a pool of the application. */
+    public @Nullable StorePool ownPool() {
+        return server.connections.pool == null ? new StorePool(this, server.connections) : null;
+    }
+
     public long attemptMillis() {
         return attemptMillis;
     }
@@ -367,10 +372,10 @@ public final class Database implements AutoCloseable {
         try {
             server.connections.lockWaits().limitTransaction(connection, dialect(), deadline);
             result = work.run(connection, again);
-            connection.commit();
+            dialect().end(connection, /* commits= */ true);
         } catch (SQLException | IOException e) {
             if (!(e instanceof SQLException sql) || SqlAdvice.leavesConnectionUsable(sql)) {
-                connection.rollback();
+                dialect().end(connection, /* commits= */ false);
                 endTransaction(connection);
             }
             throw e;

@@ -212,7 +212,7 @@ public final class OpenTransaction implements AutoCloseable {
     private boolean reset(Session used) {
         try {
             Connection connection = used.within(nanos(0));
-            connection.rollback();
+            used.dialect().end(connection, /* commits= */ false);
             connection.setAutoCommit(true);
             used.dialect().limitIdleTime(connection, false);
             return true;

@@ -19,6 +19,9 @@ public interface ApplicationTransactions {
     @Nullable
     Joined join(AtomicUnit unit) throws SQLException;
 
+    /** Called when the store closes. */
+    default void close() {}
+
     /** A transaction that the application or its atomic unit commits. For use only by the thread of the unit. */
     interface Joined {
         OuterTransaction transaction();

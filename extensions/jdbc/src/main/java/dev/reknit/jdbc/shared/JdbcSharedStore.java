@@ -458,6 +458,7 @@ public final class JdbcSharedStore implements VersionedStore {
         try (database;
                 lease) {
             closed = true;
+            application.close();
         }
     }
 

@@ -14,6 +14,7 @@ import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.SqlTexts;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
+import dev.reknit.runtime.state.HeldLocks;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -349,7 +350,8 @@ final class RowLocks implements AutoCloseable {
                 throw new CheckpointDeadlockException(
                         "A call waits for " + names() + ", whose holder waits for an object"
                                 + " or row of this call. This is a deadlock, so the call is rejected. Pass both objects to an"
-                                + " @Atomic method, which locks them in one order, or put @Retry on the outer call");
+                                + " @Atomic method, which locks them in one order, or put @Retry on the outer call"
+                                + HeldLocks.joinAdvice(HeldLocks.current()));
             }
             if (isDeadlock || SqlAdvice.isLockTimeout(failure)) {
                 waitedMillis += Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
@@ -381,7 +383,8 @@ final class RowLocks implements AutoCloseable {
             }
             return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + names()
                     + ", which another call has locked in " + database + ". The call is rejected. Retry it, or raise"
-                    + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others");
+                    + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others"
+                    + HeldLocks.joinAdvice(HeldLocks.current()));
         }
     }
 }

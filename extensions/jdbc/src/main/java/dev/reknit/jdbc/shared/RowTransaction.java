@@ -429,7 +429,7 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
         batch.run(connection, database.dialect(), sql -> sql);
         if (database.dialect() != Dialect.POSTGRESQL) {
-            connection.commit();
+            database.dialect().end(connection, /* commits= */ true);
         }
         return true;
     }
@@ -465,7 +465,7 @@ final class RowTransaction implements VersionedStore.Transaction {
             if (!blank.stream().allMatch(RowLocks.Locked::isNew)) {
                 locks.own().run(false, 0, (connection, again) -> {
                     batch.run(connection, database.dialect(), sql -> sql);
-                    connection.commit();
+                    database.dialect().end(connection, /* commits= */ true);
                     return true;
                 });
             }

@@ -71,6 +71,20 @@ public enum Dialect {
         }
     }
 
+    /**
+     * Ends a transaction, and stays in its session. In {@code commit()} and {@code rollback()}, a load-balancing driver
+     * of MySQL picks another session, so the idle timeout could not be restored in the one that has it.
+     */
+    public void end(Connection connection, boolean commits) throws SQLException {
+        if (this == MYSQL) {
+            Sql.execute(connection, commits ? "COMMIT" : "ROLLBACK");
+        } else if (commits) {
+            connection.commit();
+        } else {
+            connection.rollback();
+        }
+    }
+
     /** Throws a transient exception on a standby. */
     public void checkPrimary(Connection connection) throws SQLException {
         if (sql().isStandby(connection)) {

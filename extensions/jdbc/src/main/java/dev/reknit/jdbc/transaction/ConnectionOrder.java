@@ -1,8 +1,9 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.connection.HikariOverflow;
-import dev.reknit.jdbc.transaction.JoinedConnection.Opener;
+import dev.reknit.jdbc.connection.StorePool;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Unloading;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An atomic method reserves a connection, unless an earlier call of it has returned and no call has ever asked for a
  * connection. Without this exception, calls that change only objects would wait whenever the database is slow or down.
  * If such a method does ask later, it gets the next free connection, or an extra connection if a HikariCP pool is
- * exhausted, and it reserves a connection from then on.
+ * exhausted, and it reserves a connection from then on. A data source that is not
+ * {@linkplain TransactionSource#isPrimary primary} is reserved only by the methods that have used it.
  *
  * <p>The call uses the reserved connection only if the pool is known not to route. Any other data source may depend on
  * a tenant that the method selects itself, so the reservation is exchanged for a new connection. Thread-safe.
@@ -83,13 +85,13 @@ final class ConnectionOrder implements PoolOrder.Pool {
         this.source = source;
         this.pool = pool;
         this.isPlain = PLAIN_POOLS.contains(pool.getClass().getName());
-        this.isPooled = !UNPOOLED.contains(pool.getClass().getName());
+        this.isPooled = !(pool instanceof StorePool) && !UNPOOLED.contains(pool.getClass().getName());
     }
 
     @Override
     public @Nullable Runnable reserve(Site method, PoolOrder.Call call) {
         boolean isUser = users.contains(method);
-        if (!isPooled || !(isUser || call == PoolOrder.Call.FIRST_ATOMIC)) {
+        if (!isPooled || !(isUser || (call == PoolOrder.Call.FIRST_ATOMIC && source.isPrimary()))) {
             return null;
         }
         Holdings own = holdings.get();
@@ -103,7 +105,7 @@ final class ConnectionOrder implements PoolOrder.Pool {
                 return enlisted;
             }
             priority.awaitDeferred();
-            own.reserved = priority.withoutLocks(pool::getConnection);
+            own.reserved = priority.withoutLocks(source::borrow);
         } catch (SQLException unavailable) {
             own.failure = isPlain ? unavailable : null;
         } catch (RuntimeException noTenant) {
@@ -131,7 +133,7 @@ final class ConnectionOrder implements PoolOrder.Pool {
      * @param opener null for the pool's default user
      */
     Connection open(@Nullable Opener opener) throws SQLException {
-        Opener request = opener == null ? pool::getConnection : opener;
+        Opener request = opener == null ? source::borrow : opener;
         if (!isPooled) {
             return request.open();
         }

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.transaction;
 
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.lock.TransactionWatch;
@@ -18,7 +19,7 @@ public interface Coordinator extends TransactionWatch {
 
     /** Returns a connection in this thread's transaction; null if the manager has no part in it. */
     @Nullable
-    Connection connection(TransactionSource source, JoinedConnection.Opener opener) throws SQLException;
+    Connection connection(TransactionSource source, Opener opener) throws SQLException;
 
     /**
      * Enlists a connection for a call that is about to lock objects, in the transaction that the call will use.
@@ -29,9 +30,6 @@ public interface Coordinator extends TransactionWatch {
      */
     @Nullable
     Runnable reserve(TransactionSource source, boolean isAtomic, boolean isUser) throws SQLException;
-
-    /** As {@link dev.reknit.runtime.atomic.Deciders.Source#onRollback}. */
-    void onRollback(Runnable task);
 
     /** Runs work on a connection that is not enlisted in this thread's transaction. */
     <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException;

@@ -18,6 +18,7 @@ import dev.reknit.runtime.internal.SqlCondition;
 import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.internal.TransactionFailures.Reason;
 import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -378,10 +379,10 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
     }
 
-    private static String twoWriters(TransactionSource first, TransactionSource second) {
+    private String twoWriters(TransactionSource first, TransactionSource second) {
         return "it has changed another database, " + first + ", and cannot commit atomically with " + second
                 + ". Enlist both in a Jakarta transaction, or write to the second database after the transaction or"
-                + " through an Outbox";
+                + " through an Outbox" + HeldLocks.joinAdvice(unit);
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class DecisionTables {
     /** As {@link #prepare}, before a manager's first transaction, whose connections cannot commit by themselves. */
     public void prepareOnce() {
         if ((byUrl.isEmpty() && failed.isEmpty()) || !wanted.isEmpty()) {
-            try (Connection idle = source.target().getConnection()) {
+            try (Connection idle = source.borrow()) {
                 prepareIfWanted(idle);
                 prepare(idle);
             } catch (SQLException unreachable) {

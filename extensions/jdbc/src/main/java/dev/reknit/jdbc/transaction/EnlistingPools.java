@@ -46,12 +46,12 @@ public final class EnlistingPools {
             Transaction running = manager.suspend();
             try {
                 boolean isAutoCommitOutside;
-                try (Connection connection = source.target().getConnection()) {
+                try (Connection connection = source.borrow()) {
                     isAutoCommitOutside = connection.getAutoCommit();
                     source.tables().prepareForCounter(connection);
                 }
                 manager.begin();
-                try (Connection connection = source.target().getConnection()) {
+                try (Connection connection = source.borrow()) {
                     return isAutoCommitOutside
                             ? !Enlistment.isAutoCommit(connection)
                             : Enlistment.isEnlisted(connection);
@@ -75,7 +75,7 @@ public final class EnlistingPools {
             throws SQLException {
         try {
             if (manager.getStatus() != Status.STATUS_NO_TRANSACTION) {
-                source.target().getConnection().close(); // The pool keeps the connection for the transaction.
+                source.borrow().close(); // The pool keeps the connection for the transaction.
                 return () -> {};
             }
             if (!isAtomic) {
@@ -86,7 +86,7 @@ public final class EnlistingPools {
                 manager.begin();
             }
             try {
-                source.target().getConnection().close();
+                source.borrow().close();
             } catch (SQLException | RuntimeException unavailable) {
                 // The call reports the failure, if it needs the database.
             }
@@ -138,7 +138,7 @@ public final class EnlistingPools {
         releaseReserved(); // The reserved transaction may hold the pool's last connection.
         try {
             Transaction running = manager.suspend();
-            try (Connection connection = source.target().getConnection()) {
+            try (Connection connection = source.borrow()) {
                 return work.run(connection);
             } finally {
                 resume(running);

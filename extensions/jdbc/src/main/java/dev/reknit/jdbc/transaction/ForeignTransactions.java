@@ -1,8 +1,10 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.connection.DirectConnections;
 import dev.reknit.jdbc.connection.HikariOverflow;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -79,13 +81,13 @@ final class ForeignTransactions {
         if (!knowsManager && (isInNarayana.getAsBoolean() || isPoolEnlisted(method))) {
             throw new RefusedCallException(method + " cannot join the surrounding Jakarta transaction, because Reknit"
                     + " does not know its manager. Begin the transaction with JakartaTransactions.of(manager, dataSource),"
-                    + " or call the method outside of it");
+                    + " or call the method outside of it" + HeldLocks.JOIN_ADVICE);
         }
         if (spring != null && spring.isInWritingTransaction()) {
             throw new RefusedCallException(method + " cannot join the surrounding Spring transaction, which uses no"
                     + " AtomicDataSource. Wrap its data source with AtomicDataSource.of, or its Jakarta manager with"
                     + " JakartaTransactions.of. To commit the objects separately, call the method with the propagation"
-                    + " NOT_SUPPORTED");
+                    + " NOT_SUPPORTED" + HeldLocks.JOIN_ADVICE);
         }
     }
 
@@ -93,7 +95,7 @@ final class ForeignTransactions {
         if (leftUncommitted.get() == null) {
             return false;
         }
-        try (Connection connection = pool.getConnection()) {
+        try (Connection connection = DirectConnections.open(pool::getConnection)) {
             if (Enlistment.isEnlisted(connection)) {
                 return true;
             }

@@ -1,10 +1,12 @@
 package dev.reknit.jdbc.transaction;
 
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.internal.TransactionFailures.Reason;
 import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.InvocationHandler;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JoinedConnection implements InvocationHandler {
     private static final String SPLIT = "objects were changed in a second transaction while the first had"
-            + " objects in it, and they cannot commit apart. Change them in the first transaction, or after that";
+            + " objects in it, and they cannot commit apart. Change them in the first transaction, or after that"
+            + HeldLocks.JOIN_ADVICE;
 
     private final TransactionSource source;
     private final Opener opener;
@@ -35,7 +38,6 @@ public final class JoinedConnection implements InvocationHandler {
     private @Nullable AtomicInteger openOfThread;
     private @Nullable JoinedTransaction joined;
     private @Nullable BooleanSupplier isAfterCompletion;
-    private @Nullable Runnable onRollback;
     private Mode mode = Mode.AUTO_COMMIT;
     private Progress progress = Progress.BEGUN;
     private Start began = Start.now();
@@ -83,12 +85,6 @@ public final class JoinedConnection implements InvocationHandler {
             AtomicUnit unit = AtomicUnit.current();
             return unit == null ? OUTSIDE : new Start(unit, unit.keptCalls(), unit.joinedChanges(), unit.isCalling());
         }
-    }
-
-    /** Opens a connection of the database. */
-    @FunctionalInterface
-    public interface Opener {
-        Connection open() throws SQLException;
     }
 
     private JoinedConnection(TransactionSource source, Opener opener) {
@@ -146,10 +142,6 @@ public final class JoinedConnection implements InvocationHandler {
                 }
                 break;
             case "commit", "rollback":
-                Runnable task = onRollback;
-                if (task != null && method.getName().equals("rollback")) {
-                    task.run();
-                }
                 if (first == null) {
                     if (!isAfterCompletion()) {
                         isAfterCompletion = source.watchCompletion();
@@ -241,6 +233,10 @@ public final class JoinedConnection implements InvocationHandler {
         if (same != null) {
             throw new SQLException(
                     "this connection was taken before the transaction of " + unit + " began. Take it within");
+        }
+        boolean isApart = mode == Mode.AUTO_COMMIT || began.unit() == unit;
+        if (isApart && hasNoAtomicCalls(unit) && !(source.isPrimary() && deciding.source.isPrimary())) {
+            return; // The application has not asked for these rows to commit with the other database.
         }
         if (step.isUpdate() || (step == Step.WAS_QUERY && isInTransaction() && ask() == WriteProbe.Answer.WROTE)) {
             deciding.checkNoOtherWriter(source, step);
@@ -545,7 +541,6 @@ public final class JoinedConnection implements InvocationHandler {
 
     private void ended() {
         progress = Progress.ENDED;
-        onRollback = null;
         began = Start.now();
         while (live() == null && !atEnd.isEmpty()) {
             atEnd.remove(0).run();
@@ -559,11 +554,6 @@ public final class JoinedConnection implements InvocationHandler {
      */
     boolean atEnd(Runnable task) {
         return isInTransaction() && isActive() && live() == null && atEnd.add(task);
-    }
-
-    /** Runs a task if the application rolls back the current transaction, or a part of it. */
-    void onRollback(Runnable task) {
-        onRollback = task;
     }
 
     /** Runs a task when the unit that has borrowed the underlying connection ends. */

@@ -8,6 +8,7 @@ import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.state.HeldLocks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -252,7 +253,7 @@ public final class JoinedTransaction extends DecidingTransaction {
                             ? "the transaction has durable objects in it, and cannot end inside a checkpointed method."
                                     + " End it after that has returned"
                             : "the transaction has durable objects in it, and only the thread that has changed them"
-                                    + " can end it: " + thread);
+                                    + " can end it: " + thread + HeldLocks.joinAdvice(ending.unit()));
         }
         try {
             if (commits) {
@@ -306,7 +307,7 @@ public final class JoinedTransaction extends DecidingTransaction {
         return "the call is in an inner transaction (REQUIRES_NEW), but " + of.site() + " has locked objects in the"
                 + " outer one, and they cannot commit apart. Change them in the first transaction, or after that. If"
                 + " that method only queries, mark it @Checkpointed(readOnly = true); in a shared store, the"
-                + " outer transaction must be read-only too";
+                + " outer transaction must be read-only too" + HeldLocks.JOIN_ADVICE;
     }
 
     @Override
@@ -375,7 +376,9 @@ public final class JoinedTransaction extends DecidingTransaction {
 
     private void complete(boolean commits) throws SQLException {
         try (NetworkDeadline deadline = source.deadline(connection)) {
-            if (commits) {
+            if (recordsOutcome()) { // The session may have a limit on its idle time.
+                knownDialect().end(connection, commits);
+            } else if (commits) {
                 connection.commit();
             } else {
                 connection.rollback();

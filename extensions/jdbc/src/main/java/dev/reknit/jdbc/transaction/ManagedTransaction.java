@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
@@ -42,8 +43,6 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
 
     private volatile Phase phase = Phase.HIDDEN;
-    private volatile @Nullable Runnable onRollback;
-
     /** The manager's report that the decision has committed, but another resource may not have. */
     private @Nullable HeuristicMixedException mixed;
 
@@ -76,12 +75,8 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return phase == Phase.ENDING;
     }
 
-    public void onRollback(Runnable task) {
-        onRollback = task;
-    }
-
     /** Returns an enlisted connection whose statements are tracked. */
-    public Connection connection(TransactionSource of, JoinedConnection.Opener opener) throws SQLException {
+    public Connection connection(TransactionSource of, Opener opener) throws SQLException {
         Connection connection = enlisted(of, opener);
         DecidingTransaction branch = isOf(of) ? this : branches.computeIfAbsent(of, this::newBranch);
         return WatchedStatement.proxy(
@@ -106,7 +101,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     }
 
     static <T> T onEnlisted(TransactionSource of, Sql.Work<T> work) throws SQLException {
-        try (Connection connection = enlisted(of, of.target()::getConnection)) {
+        try (Connection connection = enlisted(of, of::borrow)) {
             return of.bounded(connection, work);
         }
     }
@@ -120,7 +115,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return true;
     }
 
-    private static Connection enlisted(TransactionSource of, JoinedConnection.Opener opener) throws SQLException {
+    private static Connection enlisted(TransactionSource of, Opener opener) throws SQLException {
         boolean unused = of.order().noteUse();
         Connection connection = opener.open();
         boolean isEnlisted = false;
@@ -226,10 +221,6 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     public void afterCompletion(int status) {
-        Runnable task = onRollback;
-        if (task != null && status == Status.STATUS_ROLLEDBACK) {
-            task.run();
-        }
         PendingUnit left = pending;
         if (!isEnding() && left != null && left.isFree()) {
             phase = Phase.ENDING;

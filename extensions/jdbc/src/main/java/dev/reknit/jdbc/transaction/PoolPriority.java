@@ -1,7 +1,7 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Connections;
-import dev.reknit.jdbc.transaction.JoinedConnection.Opener;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Queue;

@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.StorePool;
 import dev.reknit.jdbc.shared.ApplicationTransactions;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Dialect;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a shared store lock and write its rows in the transaction of an atomic unit. If the unit has no transaction yet
- * and the application has one data source, this class begins the transaction, so that rows which the method writes
+ * and the application has one primary data source, this class begins the transaction, so that rows which the method writes
  * later commit with the objects. Thread-safe.
  */
 public final class SharedStoreTransactions implements ApplicationTransactions {
@@ -38,6 +39,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     private final JdbcSharedStore store;
     private final Database database;
     private final String schema;
+    private final @Nullable TransactionSource own;
     private final SqlTexts<String> qualified = new SqlTexts<>(this::qualify);
 
     /** The databases that contain the store, by URL and user. */
@@ -58,6 +60,8 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         String query = database.dialect().sql().schemaOf("reknit_object");
         this.schema = database.execute(
                 (connection, again) -> Sql.run(connection, query).get(0));
+        StorePool pool = database.dialect() == Dialect.POSTGRESQL ? database.ownPool() : null; // Only it has runs.
+        this.own = pool == null ? null : TransactionSource.ofStore(pool, database.environment());
     }
 
     /** Connects a store to the application's transactions, or closes it and throws. */
@@ -73,8 +77,10 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     @Override
     public @Nullable Joined join(AtomicUnit unit) throws SQLException {
         List<TransactionSource> sources = TransactionSource.all(database.environment());
-        boolean begins = unit.outer() == null && sources.size() == 1 && !wasMissed(sources.get(0));
-        if (begins && (sources.get(0).isolatingMethods().contains(unit.site()) || !begin(sources.get(0)))) {
+        List<TransactionSource> primary =
+                sources.stream().filter(TransactionSource::isPrimary).toList();
+        boolean begins = unit.outer() == null && primary.size() == 1 && !wasMissed(primary.get(0));
+        if (begins && (primary.get(0).isolatingMethods().contains(unit.site()) || !begin(primary.get(0)))) {
             return null;
         }
         for (TransactionSource each : sources) {
@@ -92,6 +98,13 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
             }
         }
         return null;
+    }
+
+    @Override
+    public void close() {
+        if (own != null) {
+            own.retire();
+        }
     }
 
     /**

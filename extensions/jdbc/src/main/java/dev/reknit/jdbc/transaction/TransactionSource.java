@@ -2,8 +2,11 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
+import dev.reknit.jdbc.connection.DirectConnections;
 import dev.reknit.jdbc.connection.HikariOverflow;
 import dev.reknit.jdbc.connection.NetworkDeadline;
+import dev.reknit.jdbc.connection.StorePool;
 import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.jdbc.sql.JdbcSettings;
 import dev.reknit.jdbc.sql.Places;
@@ -59,6 +62,7 @@ public final class TransactionSource implements TransactionFailures.Source {
     private final Set<Site> isolatingMethods = ConcurrentHashMap.newKeySet();
     private final ConnectionOrder order;
     private final ForeignTransactions foreign;
+    private final Transactions transactions = new Transactions();
 
     /** Connections on which a thread has begun a transaction by itself, the latest first. */
     private final ThreadLocal<Deque<JoinedConnection>> begun = ThreadLocal.withInitial(ArrayDeque::new);
@@ -67,6 +71,8 @@ public final class TransactionSource implements TransactionFailures.Source {
     private volatile boolean beginsTransactions;
 
     private volatile boolean isRetired;
+
+    private volatile boolean isPrimary = true;
 
     /** Set if this data source stores the decisions of a Jakarta manager's transactions. */
     private volatile @Nullable Coordinator coordinator;
@@ -110,10 +116,36 @@ public final class TransactionSource implements TransactionFailures.Source {
 
     /** Registers this source, so that atomic calls, locks and workflows find its transactions. */
     public void register() {
-        deciders.add(new Transactions());
+        deciders.add(transactions);
         LeaseRegistry.of(environment).watch(this::atEnd);
         pools.add(order);
         registry.sources().add(0, this);
+    }
+
+    /**
+     * Registers the connections of a store as the last source. The application never sees them, but they let a run
+     * commit with an atomic call if no data source of the application leads to the store.
+     */
+    static TransactionSource ofStore(StorePool pool, Environment environment) {
+        TransactionSource source = new TransactionSource(pool, pool, environment);
+        source.isPrimary = false;
+        source.deciders.add(source.transactions);
+        source.registry.sources().add(source);
+        return source;
+    }
+
+    /** Returns whether this source has the connections {@linkplain #ofStore of a store}. */
+    public boolean isOfStore() {
+        return target instanceof StorePool;
+    }
+
+    /** Returns whether calls expect to use this source before they have asked it for a connection. */
+    boolean isPrimary() {
+        return isPrimary;
+    }
+
+    public void setPrimary(boolean is) {
+        isPrimary = is;
     }
 
     /** Removes this source from {@link #all}, because its pool is closing. */
@@ -121,6 +153,9 @@ public final class TransactionSource implements TransactionFailures.Source {
         isRetired = true;
         registry.sources().remove(this);
         pools.remove(order);
+        if (isOfStore()) {
+            deciders.remove(transactions);
+        }
     }
 
     public boolean belongsTo(Environment other) {
@@ -136,6 +171,9 @@ public final class TransactionSource implements TransactionFailures.Source {
     private final class Transactions implements Deciders.Source {
         @Override
         public @Nullable OuterTransaction current() {
+            if (isOfStore()) {
+                return null;
+            }
             // A retired source ignores its manager, because a newer source may have wrapped the same manager.
             Coordinator manager = isRetired ? null : coordinator;
             OuterTransaction managed = manager == null ? null : manager.current();
@@ -169,20 +207,8 @@ public final class TransactionSource implements TransactionFailures.Source {
         @Override
         public void rejectForeignTransaction(Site method) {
             // A connection that still has auto-commit off belongs to a Spring transaction that has completed.
-            if (!isRetired && !registry.hasBegun()) {
+            if (!isRetired && !isOfStore() && !registry.hasBegun()) {
                 foreign.reject(method, coordinator() != null);
-            }
-        }
-
-        @Override
-        public void onRollback(Runnable task) {
-            Coordinator manager = isRetired ? null : coordinator;
-            if (manager != null) {
-                manager.onRollback(task);
-            }
-            JoinedConnection latest = begun.get().peek();
-            if (latest != null) {
-                latest.onRollback(task);
             }
         }
 
@@ -345,15 +371,20 @@ public final class TransactionSource implements TransactionFailures.Source {
 
     /** Returns a connection as the application gets it. */
     public Connection getConnection() throws SQLException {
-        return open(target::getConnection, () -> order.open(null));
+        return open(this::borrow, () -> order.open(null));
+    }
+
+    /** Returns a connection of the pool as it is. */
+    public Connection borrow() throws SQLException {
+        return DirectConnections.open(target::getConnection);
     }
 
     /** As {@link #getConnection}, for another user of the database. */
-    public Connection open(JoinedConnection.Opener opener) throws SQLException {
+    public Connection open(Opener opener) throws SQLException {
         return open(opener, () -> order.open(opener));
     }
 
-    private Connection open(JoinedConnection.Opener direct, JoinedConnection.Opener ordered) throws SQLException {
+    private Connection open(Opener direct, Opener ordered) throws SQLException {
         Coordinator manager = coordinator();
         try {
             Connection managed = manager == null ? null : manager.connection(this, direct);

@@ -46,6 +46,14 @@ class MySqlDriverTest {
     }
 
     @Nested
+    class Settings extends LeftSettings {
+        @Override
+        Server server() {
+            return server;
+        }
+    }
+
+    @Nested
     class Verdicts extends MySqlVerdicts {
         @Override
         Server server() {

@@ -74,7 +74,7 @@ public class SurroundingTransactionTest {
     }
 
     private void start(Kind of) {
-        start(of, "on", false);
+        start(of, null, false);
     }
 
     private void start(Kind of, String joins, boolean isJakarta) {
@@ -82,7 +82,7 @@ public class SurroundingTransactionTest {
         pool.setJdbcUrl(newUrl());
         pool.setMinimumIdle(0);
         Program.createLedger(pool);
-        node = newNode().set("joinTransactions", joins);
+        node = joins == null ? newNode() : newNode().set("joinTransactions", joins);
         bound = node.environment.bind();
         AtomicDataSource atomic = AtomicDataSource.of(isJakarta ? Narayana.enlisting(pool) : pool);
         source = atomic;
@@ -203,37 +203,26 @@ public class SurroundingTransactionTest {
 
     @ParameterizedTest
     @EnumSource
-    void withoutTheSetting_theFirstChangeThatSurvivesARollbackIsLogged(Kind of) {
+    void settingOff_onlyAtomicCallsJoin(Kind of) {
         start(of, "off", false);
-        checkLogged();
+        checkOnlyAtomicCallsJoin();
     }
 
     @Test
-    void withoutTheSetting_aChangeThatSurvivesJakartasRollbackIsLogged() {
+    void settingOff_onlyAtomicCallsJoinJakartasTransaction() {
         start(Kind.FOLDER, "off", true);
-        checkLogged();
+        checkOnlyAtomicCallsJoin();
     }
 
-    private void checkLogged() {
+    private void checkOnlyAtomicCallsJoin() {
         pay(1);
         commit(() -> pay(2));
         rollBack(() -> ann().amounts());
         rollBack(() -> ann().atomically(() -> pay(100)));
-        assertThat(warnings()).isEmpty();
         rollBack(() -> pay(3));
         rollBack(() -> pay(4));
-        assertThat(warnings()).containsExactly(StoreCode.CHANGE_SURVIVED_ROLLBACK);
+        assertThat(warnings()).isEmpty();
         assertThat(ann().amounts()).containsExactly(1L, 2L, 3L, 4L);
-    }
-
-    @Test
-    void settingWithoutADataSource_isLogged() {
-        kind = Kind.FOLDER;
-        try (SharedNode alone = newNode().set("joinTransactions", "on")) {
-            alone.call(() -> alone.get("ann").add(1) + alone.get("ann").add(1));
-            assertThat(alone.events.withCode(StoreCode.JOIN_WITHOUT_DATA_SOURCE))
-                    .hasSize(1);
-        }
     }
 
     @Test
@@ -241,7 +230,8 @@ public class SurroundingTransactionTest {
         start(Kind.FOLDER);
         assertThatThrownBy(() -> new TransactionTemplate(new DataSourceTransactionManager(pool))
                         .executeWithoutResult(status -> ann().add(1)))
-                .isInstanceOf(RefusedCallException.class);
+                .isInstanceOf(RefusedCallException.class)
+                .hasMessageContaining("joinTransactions = off");
         assertBoth();
     }
 
@@ -370,6 +360,7 @@ public class SurroundingTransactionTest {
                             "before the transaction uses an object, or after it has ended", "readOnly = true");
         });
         notSupported(() -> pay(2));
+        spring.setReadOnly(of == Kind.SHARED); // Otherwise a query for a mutable result locks a shared object.
         rollBack(() -> {
             assertThat(queried.amounts()).containsExactly(7L);
             notSupported(() -> pay(3));

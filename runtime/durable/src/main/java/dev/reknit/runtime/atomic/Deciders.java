@@ -2,6 +2,7 @@ package dev.reknit.runtime.atomic;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,9 +40,6 @@ public final class Deciders {
             return false;
         }
 
-        /** Registers a task to run if this thread's transaction is rolled back. Does nothing without one. */
-        default void onRollback(Runnable task) {}
-
         /**
          * Returns the database that {@linkplain Decider#knows knows} a name; null if this source has no such database.
          *
@@ -72,19 +70,18 @@ public final class Deciders {
 
     /** Adds a single database. */
     public void add(Decider decider) {
-        sources.add(new Single(decider));
+        add(new Single(decider));
     }
 
     /** Adds a data source. */
     public void add(Source source) {
         sources.add(source);
+        CheckpointGate.expectTransactions();
     }
 
-    /** Registers a task to run if this thread's transaction is rolled back. It replaces any earlier task. */
-    public void onRollback(Runnable task) {
-        for (int i = 0; i < sources.size(); i++) { // Indexed loop: avoids an iterator per call.
-            sources.get(i).onRollback(task);
-        }
+    /** Removes a source whose application or store has closed. */
+    public void remove(Source source) {
+        sources.remove(source);
     }
 
     /** Returns whether this thread is in a transaction that is not declared as read-only. */

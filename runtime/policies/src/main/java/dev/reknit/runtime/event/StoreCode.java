@@ -57,16 +57,6 @@ public enum StoreCode implements Condition {
             "SQL statement committed rows without their objects",
             "method",
             "call Connection.commit() instead; a rollback or crash now leaves the rows without the objects"),
-    CHANGE_SURVIVED_ROLLBACK(
-            WARN,
-            "transaction was rolled back, but a call in it had committed by itself",
-            "object property",
-            "set the property to on, or make the method @Atomic"),
-    JOIN_WITHOUT_DATA_SOURCE(
-            INFO,
-            "call cannot join transactions, because there is no AtomicDataSource",
-            "method property",
-            "if you use transactions, wrap the pool with AtomicDataSource.of; in Spring Boot, set reknit.jdbc.atomic = true"),
     DATABASE_UNAVAILABLE(ERROR, "database unavailable, calls are rejected", "reason", ""),
     DATABASE_AVAILABLE(INFO, "database available again, store resumed", "", ""),
     DATABASE_WRITES_LOST(ERROR, "database has lost acknowledged writes, store stopped", "", ""),

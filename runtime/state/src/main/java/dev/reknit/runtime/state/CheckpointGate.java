@@ -54,6 +54,8 @@ public final class CheckpointGate {
     /** Set by {@link PoolOrder} once any environment has a connection pool. Until then, calls skip that class. */
     static volatile boolean hasPools;
 
+    private static volatile boolean expectsTransactions;
+
     private final MethodHandles.Lookup lookup;
     private final String name;
     private final String descriptor;
@@ -205,9 +207,14 @@ public final class CheckpointGate {
         }
     }
 
-    /** Returns whether any environment has a connection pool, whose connections calls reserve before they lock. */
-    public static boolean hasPools() {
-        return hasPools;
+    /** Notes that calls may be in database transactions from now on. */
+    public static void expectTransactions() {
+        expectsTransactions = true;
+    }
+
+    /** Returns whether any environment can report a transaction. Until then, calls do not look for one. */
+    public static boolean expectsTransactions() {
+        return expectsTransactions;
     }
 
     // ---- atomic calls
@@ -266,12 +273,13 @@ public final class CheckpointGate {
     private static void refuseIfNested(UndoLog log, CheckpointPlan plan) {
         if (log.depth() > 0) {
             CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);
-            String why = plan.method().annotation(Atomic.class) != null
+            boolean isAtomic = plan.method().annotation(Atomic.class) != null;
+            String why = isAtomic
                     ? " is @Atomic and called by " + around.site() + ", which is not"
                     : " joins the database transaction and is called by " + around.site() + ", which does not";
             throw new RefusedCallException(plan.site() + why
                     + ": its rollback would undo a committed transaction. Make that method @Atomic,"
-                    + " too, or call this one from outside");
+                    + " too, or call this one from outside" + (isAtomic ? "" : HeldLocks.JOIN_ADVICE));
         }
     }
 

@@ -55,11 +55,15 @@ public abstract class HeldLocks {
         }
     };
 
+    /** Ends the message of an error that can occur because calls join database transactions. */
+    public static final String JOIN_ADVICE = ". To let calls that are not @Atomic commit by themselves, set"
+            + " reknit.store.<name>.joinTransactions = off";
+
     static final String SUSPENDED =
             "a suspended transaction of this thread has durable objects in it, so the call cannot"
                     + " commit by itself. Make the call before the transaction uses an object, or after it has ended. If the"
                     + " transaction has only queried objects, mark those methods @Checkpointed(readOnly = true);"
-                    + " in a shared store, the transaction itself must be read-only too";
+                    + " in a shared store, the transaction itself must be read-only too" + JOIN_ADVICE;
 
     /** If more locks than this are held, their keepers are looked up in a set. */
     private static final int MAX_LINEAR_SEARCH = 8;
@@ -81,6 +85,9 @@ public abstract class HeldLocks {
     private long lockTimeoutNanos;
 
     private boolean hasLockTimeout;
+
+    /** Whether a call that is not atomic has begun this transaction. Waiting threads read it for their messages. */
+    private volatile boolean isJoined;
 
     /** Why new calls are rejected; null while they are admitted. Set by {@link #refuseCalls}. */
     private @Nullable String refusal;
@@ -443,6 +450,17 @@ public abstract class HeldLocks {
      */
     public final void delegateLimit() {
         hasLockTimeout = false;
+    }
+
+    /** Notes that this transaction exists because a call that is not atomic has joined a database transaction. */
+    public final void joined() {
+        isJoined = true;
+        delegateLimit(); // That call has no lock timeout, so the first atomic call sets it.
+    }
+
+    /** Returns {@link #JOIN_ADVICE} if a transaction is {@link #joined}, and otherwise an empty string. */
+    public static String joinAdvice(@Nullable HeldLocks transaction) {
+        return transaction != null && transaction.isJoined ? JOIN_ADVICE : "";
     }
 
     public final long lockTimeoutNanos() {

@@ -5,7 +5,6 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Values;
-import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.Locations;
@@ -156,11 +155,5 @@ public final class StoreSettings {
     public IllegalArgumentException refused(String property, String reason) {
         Setting setting = settings.get(property);
         return setting == null ? new IllegalArgumentException(reason) : new SettingException(setting, reason);
-    }
-
-    /** Returns whether the store is shared. The value {@code exact} means {@code on}. */
-    @Internal
-    public boolean isShared() {
-        return text("shared", "").equalsIgnoreCase("exact") || flag("shared", false);
     }
 }

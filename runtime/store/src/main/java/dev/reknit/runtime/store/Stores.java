@@ -158,7 +158,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         environment.configuration().checkStore(name, loader);
         StoreSettings settings = settings(name, loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
-        joinsByName.put(name, settings.flag(JOIN, false));
+        joinsByName.put(name, settings.flag(JOIN, true));
         register(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
         LeaseRegistry.of(environment)
                 .storeBound(name, store.files() instanceof RemoteFolder remote ? remote::openLocks : null);
@@ -252,10 +252,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             StoreSettings settings = beginOpening(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).replicate(settings));
             known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
-            if (known.isPresent() && joinsTransactions(name)) {
+            if (known.isPresent() && settings.flag(JOIN, false)) {
                 known.get().close();
                 throw settings.refused(JOIN, "a cluster cannot commit with a database. Remove the property");
             }
+            known.ifPresent(any -> joinsByName.put(name, false));
             replicated.put(name, known); // No addHook: a replicated store registers its own shutdown hook.
         }
         return known.orElse(null);
@@ -355,7 +356,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
-        joinsByName.put(name, settings.flag(JOIN, settings.isShared()));
+        boolean isReplicated = replicated.getOrDefault(name, Optional.empty()).isPresent();
+        joinsByName.put(name, settings.flag(JOIN, !isReplicated));
         return settings;
     }
 

@@ -29,7 +29,6 @@ final class Deployment implements AutoCloseable {
     private Child startShop() throws IOException {
         return new Child(
                 "-Dreknit.store.default.folder=" + folder.resolve("objects"),
-                "-Dreknit.store.default.joinTransactions=on",
                 "-Dreknit.jdbc.commitTimeout=5s",
                 ShopProcess.class.getName(),
                 folder.resolve("narayana").toString(),

@@ -48,7 +48,7 @@ public final class AtomicCheck implements Check {
             each.report(subject, problems);
         }
         FileChanges.check(subject, problems);
-        warnOfOutside(subject, problems);
+        checkOutside(subject, problems);
     }
 
     private static void checkNoOtherStatePolicy(Subject subject, MethodModel method, Problems problems) {
@@ -66,8 +66,8 @@ public final class AtomicCheck implements Check {
         }
     }
 
-    /** Warns of work outside the transaction: other threads, and databases that are not enlisted. */
-    private static void warnOfOutside(Subject subject, Problems problems) {
+    /** Reports work outside the transaction: other threads, and databases that are not enlisted. */
+    private static void checkOutside(Subject subject, Problems problems) {
         Set<String> databases = new TreeSet<>();
         Set<String> threads = OtherThreads.calls(subject);
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
@@ -87,12 +87,15 @@ public final class AtomicCheck implements Check {
         }
         if (!databases.isEmpty()
                 && subject.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
-            problems.warning(
-                    WeaveCode.ATOMIC_DATABASE_EXCLUDED,
-                    subject,
-                    "changes a database by " + String.join(", ", databases)
-                            + ", which commits separately; enlist it with an AtomicDataSource of reknit-jdbc, or"
-                            + " change it when the call has returned");
+            String outside = " a database by " + String.join(", ", databases)
+                    + ", which commits separately; enlist it with an AtomicDataSource of reknit-jdbc, or"
+                    + " change it when the call has returned";
+            // JDBC defines executeUpdate, executeBatch and their large forms as writes. The others may be queries.
+            if (databases.stream().anyMatch(each -> each.endsWith("Update(…)") || each.endsWith("Batch(…)"))) {
+                problems.error(subject, "changes" + outside);
+            } else {
+                problems.warning(WeaveCode.ATOMIC_DATABASE_EXCLUDED, subject, "may change" + outside);
+            }
         }
     }
 }

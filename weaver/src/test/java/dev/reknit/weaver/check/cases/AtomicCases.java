@@ -112,11 +112,19 @@ final class AtomicCases {
         }
 
         @Atomic
-        @Expect("warning: @Atomic: changes a database by Statement.executeUpdate(…), which commits"
+        @Expect("error: @Atomic: changes a database by Statement.executeUpdate(…), which commits"
                 + " separately; enlist it with an AtomicDataSource of reknit-jdbc, or change it when the"
                 + " call has returned")
         void withADatabase(Statement statement) throws SQLException {
             int unused = statement.executeUpdate("DELETE FROM accounts");
+        }
+
+        @Atomic
+        @Expect("warning: @Atomic: may change a database by Statement.execute(…), which commits"
+                + " separately; enlist it with an AtomicDataSource of reknit-jdbc, or change it when the"
+                + " call has returned")
+        void withAnyStatement(Statement statement, String sql) throws SQLException {
+            boolean unused = statement.execute(sql);
         }
 
         @Atomic

@@ -3,8 +3,10 @@ package dev.reknit.spring.internal.stores;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.DataSources;
 import dev.reknit.runtime.Environment;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -14,36 +16,43 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.util.ClassUtils;
 
-/** Makes the primary data source an {@link AtomicDataSource}, and joins a Jakarta transaction manager. */
+/** Puts an {@link AtomicDataSource} into each data source bean, and joins a Jakarta transaction manager. */
 public final class AtomicWrapping
         implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
-    private static final boolean HAS_JTA = Stream.of(
-                    "jakarta.transaction.TransactionManager",
-                    "org.springframework.transaction.jta.JtaTransactionManager")
-            .allMatch(each -> ClassUtils.isPresent(each, AtomicWrapping.class.getClassLoader()));
+    private static final boolean HAS_JTA = isPresent("jakarta.transaction.TransactionManager")
+            && isPresent("org.springframework.transaction.jta.JtaTransactionManager");
+    private static final boolean HAS_SPRING_JDBC =
+            isPresent("org.springframework.jdbc.datasource.DelegatingDataSource");
 
     private final ConfigurableListableBeanFactory beans;
     private final @Nullable JtaWrapping jta = HAS_JTA ? new JtaWrapping() : null;
     private final DataSources registry = DataSources.of(Environment.current());
-    private final List<AtomicDataSource> wrappers = new CopyOnWriteArrayList<>();
+
+    /** The wrapper of each pool, and of each proxy that stands for a wrapper. */
+    private final Map<DataSource, AtomicDataSource> wrappers = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public AtomicWrapping(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, AtomicWrapping.class.getClassLoader());
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof DataSource pool && primary().contains(name)) {
-            AtomicDataSource wrapper = bean instanceof AtomicDataSource own ? own : AtomicDataSource.of(pool);
-            if (wrapper != bean) {
-                wrappers.add(wrapper);
+        if (bean instanceof DataSource source && joined().contains(name)) {
+            boolean isPrimary = primary().equals(List.of(name));
+            DataSource replacement = wrap(source, isPrimary);
+            if (jta != null && isPrimary) {
+                jta.use(AtomicDataSource.of(replacement));
             }
-            if (jta != null) {
-                jta.use(wrapper);
-            }
-            return wrapper;
+            return replacement;
         }
         if (jta != null) {
             jta.initialized(bean, name);
@@ -51,35 +60,77 @@ public final class AtomicWrapping
         return bean;
     }
 
+    private DataSource wrap(DataSource source, boolean isPrimary) {
+        DataSource replacement;
+        AtomicDataSource wrapper;
+        DataSource target = HAS_SPRING_JDBC ? OuterProxies.target(source) : null;
+        if (target != null) {
+            DataSource inner = wrap(target, isPrimary);
+            OuterProxies.setTarget(source, inner);
+            wrapper = AtomicDataSource.of(inner);
+            replacement = source;
+        } else {
+            wrapper = wrappers.containsKey(source) ? wrappers.get(source) : AtomicDataSource.of(source);
+            boolean isWrapped = source instanceof AtomicDataSource || PoolProxy.isInstance(source);
+            replacement = isWrapped ? source : PoolProxy.of(source, wrapper, beans.getBeanClassLoader());
+        }
+        // A further bean around the primary pool must not make that pool secondary.
+        if (isPrimary || !wrappers.containsValue(wrapper)) {
+            registry.rank(wrapper, isPrimary);
+        }
+        registry.alias(replacement, wrapper);
+        wrappers.put(source, wrapper);
+        return replacement;
+    }
+
+    /** Spring's proxies that have to stay outside of the wrapper. Needs {@code spring-jdbc}. */
+    private static final class OuterProxies {
+        /** Returns null for any other data source. */
+        static @Nullable DataSource target(DataSource source) {
+            return source instanceof LazyConnectionDataSourceProxy || source instanceof TransactionAwareDataSourceProxy
+                    ? ((DelegatingDataSource) source).getTargetDataSource()
+                    : null;
+        }
+
+        static void setTarget(DataSource proxy, DataSource target) {
+            ((DelegatingDataSource) proxy).setTargetDataSource(target);
+        }
+    }
+
     /** Retires the wrappers. Spring closes each pool directly, so its wrapper does not notice. */
     @Override
     public void destroy() {
-        wrappers.forEach(registry::retire);
+        wrappers.values().forEach(registry::retire);
     }
 
     /**
-     * Creates the data source before other beans, because the recovery of a durable bean may have to ask the database.
+     * Creates the data sources before other beans, because the recovery of a durable bean may have to ask a database.
      */
     @Override
     public void initialize(ListableBeanFactory factory) {
-        List<String> names = primary();
-        if (names.isEmpty() && beans.containsBean(TestStores.BEAN)) {
-            return; // This is a test slice without a database.
+        List<String> primary = primary();
+        if (primary.size() == 1) {
+            factory.getBean(primary.get(0));
         }
-        if (names.size() != 1) {
-            throw new IllegalStateException("reknit.jdbc.atomic = true needs one DataSource bean, but found " + names
-                    + ". Define one, or mark one as @Primary");
-        }
-        factory.getBean(names.get(0));
-        if (jta != null) {
+        joined().stream()
+                .filter(each -> !beans.getMergedBeanDefinition(each).isLazyInit())
+                .forEach(factory::getBean);
+        if (jta != null && primary.size() == 1) {
             JtaWrapping.createManagers(factory);
         }
     }
 
+    /** Returns the beans to wrap. Under a Jakarta manager, a wrapped pool that does not enlist could only read. */
+    private List<String> joined() {
+        List<String> primary = primary();
+        return primary.size() == 1 && jta != null && JtaWrapping.hasManager(beans)
+                ? primary
+                : singletons().toList();
+    }
+
     private List<String> primary() {
-        List<String> candidates = Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
-                .filter(each -> beans.containsBeanDefinition(each)
-                        && beans.getMergedBeanDefinition(each) instanceof AbstractBeanDefinition definition
+        List<String> candidates = singletons()
+                .filter(each -> beans.getMergedBeanDefinition(each) instanceof AbstractBeanDefinition definition
                         && definition.isAutowireCandidate()
                         && definition.isDefaultCandidate())
                 .toList();
@@ -87,5 +138,11 @@ public final class AtomicWrapping
                 .filter(each -> beans.getMergedBeanDefinition(each).isPrimary())
                 .toList();
         return primary.isEmpty() ? candidates : primary;
+    }
+
+    private Stream<String> singletons() {
+        return Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
+                .filter(each -> beans.containsBeanDefinition(each)
+                        && beans.getMergedBeanDefinition(each).isSingleton());
     }
 }

@@ -16,6 +16,10 @@ final class JtaWrapping {
     private @Nullable JtaTransactionManager manager;
     private @Nullable AtomicDataSource database;
 
+    static boolean hasManager(ListableBeanFactory beans) {
+        return beans.getBeanNamesForType(JtaTransactionManager.class, false, false).length > 0;
+    }
+
     /** Creates the managers, so that they exist and can recover before the first durable bean. */
     static void createManagers(ListableBeanFactory beans) {
         for (String name : beans.getBeanNamesForType(JtaTransactionManager.class, false, false)) {
@@ -33,12 +37,9 @@ final class JtaWrapping {
         if (!(bean instanceof JtaTransactionManager jta)) {
             return;
         }
-        if (jta.getTransactionManager() == null) {
-            throw new IllegalStateException("reknit.jdbc.atomic = true cannot join the transactions of bean " + name
-                    + ", which has only a UserTransaction. Also set its jakarta.transaction.TransactionManager");
-        }
-        // Only the first manager is used. An atomic method in a transaction of any other manager is rejected.
-        if (manager == null) {
+        // Only the first manager is used, unless it has only a UserTransaction. A call in a transaction of any other
+        // manager is rejected.
+        if (manager == null && jta.getTransactionManager() != null) {
             manager = jta;
             connect();
         }

@@ -77,7 +77,7 @@ public final class TransactionUnit implements PendingUnit {
             AtomicMeters meters = AtomicCalls.of(environment, gate.site()).meters();
             AtomicUnit unit = begin(transaction, gate.forTransaction(), meters);
             if (unit != null) {
-                unit.delegateLimit(); // This method has no lock timeout, so the first atomic call sets it.
+                unit.joined();
             }
         }
     }

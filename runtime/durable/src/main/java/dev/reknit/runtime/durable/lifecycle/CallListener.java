@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CommitTarget;
-import dev.reknit.runtime.durable.commit.SurroundingTransactions;
+import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.WrittenHash;
@@ -54,9 +54,6 @@ final class CallListener implements JournalOwner, CommitTarget {
 
     /** Whether calls on the object join the thread's database transaction. */
     private final boolean joinsTransactions;
-
-    /** Created on demand, because most applications have no database. A race only creates a second one. */
-    private @Nullable SurroundingTransactions transactions;
 
     CallListener(DurableObject durable) {
         this.durable = durable;
@@ -180,13 +177,6 @@ final class CallListener implements JournalOwner, CommitTarget {
         if (hasChanged) {
             callJournal.earlyReads().changed();
             checkpointer.changedByCall();
-            // With a connection pool, a database transaction may surround the call. The object has not joined it, so
-            // have a rollback of that transaction reported. Reknit's own classes choose for themselves when to join.
-            if (CheckpointGate.hasPools()
-                    && !joinsTransactions
-                    && !context.type().isOfRuntime()) {
-                transactions().changedAlone();
-            }
         }
     }
 
@@ -194,7 +184,7 @@ final class CallListener implements JournalOwner, CommitTarget {
 
     @Override
     public boolean joinsTransactions() {
-        return joinsTransactions;
+        return joinsTransactions && CheckpointGate.expectsTransactions();
     }
 
     /** Joins the thread's database transaction, except in a factory: no rollback undoes a construction. */
@@ -202,17 +192,8 @@ final class CallListener implements JournalOwner, CommitTarget {
     public void joinTransaction(CheckpointGate method) {
         // A shared object is not ready while another thread reloads it.
         if ((context.isReady() || context.reloads()) && !Activation.isActive()) {
-            transactions().join(method);
+            TransactionUnit.join(method);
         }
-    }
-
-    private SurroundingTransactions transactions() {
-        SurroundingTransactions known = transactions;
-        if (known == null) {
-            known = new SurroundingTransactions(context);
-            transactions = known;
-        }
-        return known;
     }
 
     // ---- after a call

@@ -245,7 +245,9 @@ public final class KeyedObjects {
         if (runningUnit() == null) {
             CheckpointWriter.checkOutsideCalls();
             // As with calls, a removal by a factory belongs to the construction, which no rollback undoes.
-            if (type.joinsTransactions(durables.environment()) && !Activation.isActive()) {
+            if (CheckpointGate.expectsTransactions()
+                    && type.joinsTransactions(durables.environment())
+                    && !Activation.isActive()) {
                 TransactionUnit.join(removalGate());
             }
         }

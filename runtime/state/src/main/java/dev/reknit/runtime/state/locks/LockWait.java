@@ -250,7 +250,7 @@ public final class LockWait {
             throw new CheckpointDeadlockException(
                     site + " waits for " + name() + ", which is held by " + String.join("; ", cycle)
                             + ". This is a deadlock, so the call is rejected; call checkpointed methods of several"
-                            + " objects in a consistent order, or put @Retry on the outer call");
+                            + " objects in a consistent order, or put @Retry on the outer call" + joinAdvice());
         }
     }
 
@@ -311,6 +311,12 @@ public final class LockWait {
                         + (unit == null
                                 ? "if that @Atomic method waits for this thread, move the wait out of it; if it"
                                         + " needs the time, raise its lockTimeout"
-                                : "put @Retry on the atomic method, or raise its @Atomic(lockTimeout)"));
+                                : "put @Retry on the atomic method, or raise its @Atomic(lockTimeout)")
+                        + joinAdvice());
+    }
+
+    private String joinAdvice() {
+        String own = HeldLocks.joinAdvice(unit);
+        return own.isEmpty() ? HeldLocks.joinAdvice(lock.holder()) : own;
     }
 }
