@@ -98,7 +98,9 @@ public class Stored {
         folder("retried").journaled();
         failing(() -> folder("begun").begin());
         folder("begun").journaled();
-        failing(() -> folder("assigned").results.add(new Result()));
+        if (!isShared) { // A shared store rejects a change without the object's lock.
+            failing(() -> folder("assigned").results.add(new Result()));
+        }
         folder("assigned").journaled();
         Folder background = folder("background");
         call(() -> {
