@@ -1,7 +1,7 @@
 package dev.reknit.jdbc;
 
-import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.connection.DirectConnections;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.runtime.Environment;
 import java.io.PrintWriter;

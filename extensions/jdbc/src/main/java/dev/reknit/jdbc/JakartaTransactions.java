@@ -5,7 +5,6 @@ import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.Coordinator;
 import dev.reknit.jdbc.transaction.EnlistingPools;
-import dev.reknit.jdbc.transaction.JoinedConnection;
 import dev.reknit.jdbc.transaction.ManagedTransaction;
 import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -259,8 +258,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         }
 
         @Override
-        public @Nullable Connection connection(TransactionSource source, Opener opener)
-                throws SQLException {
+        public @Nullable Connection connection(TransactionSource source, Opener opener) throws SQLException {
             try {
                 ManagedTransaction own = own();
                 AtomicUnit unit = AtomicUnit.current();

@@ -58,7 +58,8 @@ public class ReknitAutoConfiguration {
     /** Keeps calls out of the transactions that {@link JdbcConfiguration} cannot join. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(
-            name = {"dev.reknit.runtime.atomic.Deciders", "org.springframework.transaction.TransactionExecutionListener"})
+            name = {"dev.reknit.runtime.atomic.Deciders", "org.springframework.transaction.TransactionExecutionListener"
+            })
     @ConditionalOnProperty(name = "reknit.jdbc.atomic", matchIfMissing = true)
     static class TransactionConfiguration {
         @Bean

@@ -112,9 +112,7 @@ class DataSourceTest {
     @Test
     void atomic_rollsBackRowsAndObjectsTogether(@TempDir Path folder) {
         application
-                .withPropertyValues(
-                        "reknit.stores.default.folder=" + folder,
-                        "reknit.jdbc.commit-timeout=1m")
+                .withPropertyValues("reknit.stores.default.folder=" + folder, "reknit.jdbc.commit-timeout=1m")
                 .run(context -> {
                     DataSource database = context.getBean(DataSource.class);
                     Till till = context.getBean(Till.class);

@@ -120,7 +120,8 @@ class JoiningByDefaultTest {
                 .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
                 .withBean(Sales.class, Sales::new)
                 .withBean(Visits.class, Visits::new)
-                .withPropertyValues("reknit.stores.default." + (type.equals("jdbc") ? "type=jdbc" : "folder=" + folder));
+                .withPropertyValues(
+                        "reknit.stores.default." + (type.equals("jdbc") ? "type=jdbc" : "folder=" + folder));
         for (String each : pools) {
             runner = runner.withBean(each, HikariDataSource.class, JoiningByDefaultTest::newPool);
         }
@@ -304,8 +305,8 @@ class JoiningByDefaultTest {
         application("pool").run(context -> {
             Sales sales = context.getBean(Sales.class);
             TransactionTemplate transactions = transactions(context.getBean(DataSource.class));
-            transactions.executeWithoutResult(
-                    status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            transactions.executeWithoutResult(status ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                         @Override
                         public void afterCommit() {
                             sales.sell();
@@ -314,8 +315,9 @@ class JoiningByDefaultTest {
             transactions.setReadOnly(true);
             transactions.executeWithoutResult(status -> sales.sell());
         });
-        application("pool").run(restarted -> assertThat(restarted.getBean(Sales.class).count())
-                .isEqualTo(2));
+        application("pool")
+                .run(restarted ->
+                        assertThat(restarted.getBean(Sales.class).count()).isEqualTo(2));
     }
 
     @Test

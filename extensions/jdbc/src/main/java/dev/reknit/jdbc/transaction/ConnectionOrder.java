@@ -85,7 +85,8 @@ final class ConnectionOrder implements PoolOrder.Pool {
         this.source = source;
         this.pool = pool;
         this.isPlain = PLAIN_POOLS.contains(pool.getClass().getName());
-        this.isPooled = !(pool instanceof StorePool) && !UNPOOLED.contains(pool.getClass().getName());
+        this.isPooled = !(pool instanceof StorePool)
+                && !UNPOOLED.contains(pool.getClass().getName());
     }
 
     @Override

@@ -2,8 +2,8 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.Database;
-import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.connection.DirectConnections;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.connection.HikariOverflow;
 import dev.reknit.jdbc.connection.NetworkDeadline;
 import dev.reknit.jdbc.connection.StorePool;

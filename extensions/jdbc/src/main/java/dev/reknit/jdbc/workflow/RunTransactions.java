@@ -125,7 +125,8 @@ final class RunTransactions {
         SQLException unreachable = null;
         for (TransactionSource each : all) {
             if (each.isOfStore() && unreachable != null) {
-                break; // That pool may lead to the store, and the rows that a step writes to it must commit with the run.
+                break; // That pool may lead to the store, and the rows that a step writes to it must commit with the
+                // run.
             }
             try {
                 if (reaches(each, DecidingTransaction.find(unit, each))) {

@@ -74,9 +74,9 @@ class CostAfterIncidentTest extends TwoBookingNodes {
     @Test
     void rolledBackTransactionWithAnInnerOne_leavesSavesCheap() {
         assertSavesStayCheap(() -> transaction(false, false, () -> {
-                    here.pay(here.find(1), 1, () -> {});
-                    transaction(PROPAGATION_REQUIRES_NEW, false, true, () -> {});
-                }));
+            here.pay(here.find(1), 1, () -> {});
+            transaction(PROPAGATION_REQUIRES_NEW, false, true, () -> {});
+        }));
     }
 
     @Test

@@ -65,6 +65,8 @@ final class PoolProxy implements MethodInterceptor {
                 ClassUtils.getMethodIfAvailable(DataSource.class, called.getName(), called.getParameterTypes());
             default -> null;
         };
-        return own == null ? call.proceed() : AopUtils.invokeJoinpointUsingReflection(wrapper, own, call.getArguments());
+        return own == null
+                ? call.proceed()
+                : AopUtils.invokeJoinpointUsingReflection(wrapper, own, call.getArguments());
     }
 }
