@@ -23,10 +23,12 @@ import java.time.temporal.ChronoUnit;
  * surrounding database transaction. Recovery restores the values and runs no method body. Other objects take part in
  * memory, and rows through an {@code AtomicDataSource}. A nested atomic call is part of the outer one.
  *
- * <p>The call locks its own object and its arguments of woven classes at the start, and other objects when it calls
- * their {@link Journaled} or {@link Checkpointed} methods. It holds all locks until the transaction ends. A deadlock
- * causes a {@link CheckpointDeadlockException}, and a wait beyond {@link #lockTimeout()} a {@link LockTimeoutException}.
- * Both roll the call back, so {@link Retry} can retry it.
+ * <p>Atomic calls are serializable over the durable objects that they use. A call locks its own object and its
+ * arguments of woven classes at the start, and other objects when it changes them or calls their {@link Journaled} or
+ * {@link Checkpointed} methods. It holds all locks until the transaction ends. If another call changes an object that
+ * it has only read, it throws an {@link AtomicConflictException}. A deadlock causes a
+ * {@link CheckpointDeadlockException}, and a wait beyond {@link #lockTimeout()} a {@link LockTimeoutException}. Each of
+ * them rolls the call back, so {@link Retry} can retry it.
  *
  * <p>For static and instance methods of any woven class. A method that returns a stage or changes files fails the build.
  * A call from a method that is only {@link Checkpointed} or {@link Journaled} throws a {@link RefusedCallException}.

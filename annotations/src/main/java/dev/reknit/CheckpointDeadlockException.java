@@ -5,7 +5,7 @@ package dev.reknit;
  * The method was not run. When the exception leaves the outer call, that call is rolled back and releases its object.
  * The message names the objects, threads and methods.
  */
-public final class CheckpointDeadlockException extends FaultToleranceException {
+public class CheckpointDeadlockException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
 
     /**
@@ -14,6 +14,10 @@ public final class CheckpointDeadlockException extends FaultToleranceException {
      * @param message a description of the deadlock
      */
     public CheckpointDeadlockException(String message) {
-        super("Checkpointed", message, null);
+        this("Checkpointed", message);
+    }
+
+    CheckpointDeadlockException(String policy, String message) {
+        super(policy, message, null);
     }
 }

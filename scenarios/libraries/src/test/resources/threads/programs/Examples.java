@@ -203,7 +203,12 @@ public class Examples {
         Visits visits = retain(new Visits(name));
         visits.add();
         print(name, () -> {
-            String outcome = interleave(() -> Reports.report(visits.gauge, send), visits::add);
+            Thread adder = new Thread(visits::add);
+            String outcome = interleave(() -> Reports.report(visits.gauge, send), () -> {
+                adder.start();
+                while (adder.getState() == Thread.State.RUNNABLE) Thread.yield();
+            });
+            adder.join();
             visits.add();
             return outcome + " " + visits.count;
         });

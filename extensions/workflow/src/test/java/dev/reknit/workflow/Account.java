@@ -28,6 +28,10 @@ class Account {
         cents -= amount;
     }
 
+    boolean isEmpty() {
+        return cents == 0;
+    }
+
     @Checkpointed
     long cents() {
         return cents;

@@ -28,6 +28,7 @@ class StoredNamesTest {
 
     /** Exceptions that a workflow can record, but that no fixture has. They must keep their names too. */
     private static final List<String> RECORDED_WITHOUT_FIXTURE = List.of(
+            "AtomicConflictException",
             "async.internal.MessageFailure",
             "runtime.WeavingFormatError", // Only as a cause, as of a CompletionException.
             "runtime.internal.SetupException",

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A call may use a part of a durable object that it has not locked. Such calls do not deadlock or roll back each
- * other's changes, and their changes survive a kill.
+ * A call may use a part of a durable object that it has not locked. An atomic call then locks that object, and a
+ * journaled call does not wait for it. No call rolls back another's changes, and all changes survive a kill.
  */
 @Tag("integration")
 class OtherOwnersTest {
@@ -64,14 +64,15 @@ class OtherOwnersTest {
                 }
                 public static void main(String[] arguments) {
                     changes = arguments.length > 0;
-                    Shop till = new Shop("till");
+                    Shop till = new Shop("till"), desk = new Shop("desk");
                     crossing("writers", Clerk::payOther);
                     crossing("readers", Clerk::readOther);
                     crossing("journaled", (shop, order) -> shop.pay(order, Main::meet));
-                    alone("waiting", (shop, order) -> shop.run(() -> elsewhere(() -> Clerk.pay(order))));
-                    alone("failed reader", (shop, order) -> together(() -> Clerk.paySlowly(order), () -> {
-                        try { Clerk.readAndFail(order); } catch (ArithmeticException expected) { meet(); }
+                    alone("waiting", (shop, order) -> shop.run(() -> elsewhere(() -> till.pay(order, () -> { }))));
+                    alone("failed reader", (shop, order) -> together(() -> till.paySlowly(order), () -> {
+                        try { desk.readAndFail(order); } catch (ArithmeticException expected) { meet(); }
                     }));
+                    alone("atomic", (shop, order) -> Clerk.pay(order));
                     alone("interrupted", (shop, order) -> {
                         till.pay(order, () -> Thread.currentThread().interrupt());
                         if (!Thread.interrupted()) throw new AssertionError();
@@ -94,26 +95,24 @@ class OtherOwnersTest {
                 @Journaled void payFirstOf(Shop other) { other.first().pay(); }
                 @Journaled void setFirst(List<Order> all) { all.get(0).paid++; }
                 @Journaled void run(Runnable task) { task.run(); calls++; }
+                @Journaled void paySlowly(Order order) { Main.meet(); order.pay(); Main.meet(); Main.meet(); }
+                @Journaled void readAndFail(Order order) {
+                    order.paid(); Main.meet(); Main.meet(); throw new ArithmeticException();
+                }
                 Order first() { return orders.get(0); }
                 long paid() { return first().paid; }
             }
             class Clerk {
                 @Atomic static void pay(Order order) { order.pay(); }
                 @Atomic static void setFirst(List<Order> all) { all.get(0).paid++; }
-                @Atomic static void payOther(Shop shop, Order order) { order.pay(); Main.meet(); }
-                @Atomic static void readOther(Shop shop, Order order) {
-                    order.paid(); Main.meet(); shop.payFirst(); Main.meet();
-                }
-                @Atomic static void paySlowly(Order order) { Main.meet(); order.pay(); Main.meet(); Main.meet(); }
-                @Atomic static void readAndFail(Order order) {
-                    order.paid(); Main.meet(); Main.meet(); throw new ArithmeticException();
-                }
+                @Atomic @Retry static void payOther(Shop shop, Order order) { order.pay(); }
+                @Atomic @Retry static void readOther(Shop shop, Order order) { order.paid(); shop.payFirst(); }
             }
             """;
 
     @ParameterizedTest
     @MethodSource("dev.reknit.libraries.RemediesTest#ways")
-    void calls_neitherDeadlockNorUndoEachOther_andSurviveAKill(Way way, @TempDir Path folder) throws Exception {
+    void calls_doNotUndoEachOther_andSurviveAKill(Way way, @TempDir Path folder) throws Exception {
         Project project = new Project(way, folder).unverified().module(ORDER).module(PROGRAM);
 
         var live = project.run(MAIN, "change");

@@ -86,7 +86,7 @@ class PackagingTest {
                     List<Order> all = all();
                     int[] totals = new int[1000];
                     try {
-                        Clerk.read(all.get(7), new Thread(() -> pay(all.get(7))));
+                        till.read(all.get(7), new Thread(() -> pay(all.get(7))));
                     } catch (ArithmeticException | InterruptedException expected) {
                         totals[7]++; // The rollback of the reader must not undo the other thread's call.
                     }
@@ -103,8 +103,6 @@ class PackagingTest {
                             }
                             for (int i = from; i < to; i++) totals[i]++;
                         } catch (ArithmeticException expected) {
-                        } catch (RefusedCallException unlocked) {
-                            if (id % 3 != 0 || !(all.get(0) instanceof dev.reknit.runtime.state.Marked)) throw unlocked;
                         }
                     }
                     int[] live = all.stream().mapToInt(Order::total).toArray();
@@ -116,17 +114,17 @@ class PackagingTest {
                 @Atomic static void pay(Order order, boolean fails) { order.pay(); end(fails); }
                 @Atomic static void note(Shop shop, Order order, boolean fails) { order.note(); end(fails); }
                 @Atomic static void note(List<Order> all, boolean fails) { all.forEach(Order::note); end(fails); }
-                @Atomic static void read(Order order, Thread other) throws InterruptedException {
-                    order.total();
-                    other.start();
-                    other.join();
-                    end(true);
-                }
                 static void end(boolean fails) { if (fails) throw new ArithmeticException(); }
             }
             @Checkpointed
             class Till {
                 private int calls;
+                @Journaled void read(Order order, Thread other) throws InterruptedException {
+                    order.total();
+                    other.start();
+                    other.join();
+                    Clerk.end(true);
+                }
                 @Journaled void note(Order order, boolean fails) { order.note(); Clerk.end(fails); }
                 @Journaled void pay(List<Order> all, boolean fails) {
                     for (Order each : all) each.pay();

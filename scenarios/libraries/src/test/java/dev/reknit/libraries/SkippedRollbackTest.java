@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A failed atomic call has used an unwoven part of an object that it has not locked, while another thread used that
+ * A failed journaled call has used an unwoven part of an object that it has not locked, while another thread used that
  * object. An error is logged only if a change of the failed call stays.
  */
 @Tag("integration")
@@ -24,13 +24,9 @@ class SkippedRollbackTest {
                         package com.acme;
                         import org.parts.Order;
                         public class Main {
-                            @Atomic static void pay(Order order, int cents, Runnable meanwhile) {
-                                order.pay(cents);
-                                CompletableFuture.runAsync(meanwhile).join();
-                                throw new ArithmeticException();
-                            }
+                            static final Till TILL = new Till();
                             static void fail(Order order, int cents, Runnable meanwhile) {
-                                try { pay(order, cents, meanwhile); } catch (ArithmeticException expected) { }
+                                try { TILL.pay(order, cents, meanwhile); } catch (ArithmeticException expected) { }
                                 System.out.println(order.paid);
                             }
                             public static void main(String[] arguments) {
@@ -42,6 +38,15 @@ class SkippedRollbackTest {
                                 fail(shop.first(), 0, () -> shop.pay(shop.first()));
                                 System.err.println("only correct calls so far");
                                 fail(shop.first(), 7, shop::add);
+                            }
+                        }
+                        @Checkpointed class Till {
+                            private int calls;
+                            @Journaled void pay(Order order, int cents, Runnable meanwhile) {
+                                calls++;
+                                order.pay(cents);
+                                CompletableFuture.runAsync(meanwhile).join();
+                                throw new ArithmeticException();
                             }
                         }
                         @Checkpointed class Shop {

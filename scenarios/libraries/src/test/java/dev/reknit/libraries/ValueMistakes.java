@@ -339,21 +339,21 @@ final class ValueMistakes {
                     mistake(
                             "Unlocked",
                             plain("""
-                                    static class Item { int n; }
                                     @Checkpointed static class Stock {
-                                        final Item item = new Item();
-                                        @Journaled void count() { item.n++; }
+                                        final int[] item = {0};
+                                        @Journaled void count() { item[0]++; }
                                         @Journaled void open() { isOpen = true; }
                                         boolean isOpen;
+                                        int[] item() { return item; }
                                     }
                                     static final Stock STOCK = new Stock();
-                                    @Atomic void count(Item item) { item.n++; }
-                                    void step() { STOCK.open(); count(STOCK.item); }
-                                    Object show() { return STOCK.item.n; }"""),
+                                    @Atomic void count(int[] item) { item[0]++; }
+                                    void step() { STOCK.open(); count(STOCK.item()); }
+                                    Object show() { return STOCK.item[0]; }"""),
                             "Change it in a method of that object, or pass that object to the atomic method",
                             "2",
-                            replace("(Item item) { item.n++; }", "(Item item) { STOCK.count(); }"),
-                            replace("(Item item)", "(Stock stock, Item item)", "count(STOCK", "count(STOCK, STOCK")),
+                            replace("(int[] item) { item[0]++; }", "(int[] item) { STOCK.count(); }"),
+                            replace("(int[] item)", "(Stock stock, int[] item)", "count(STOCK", "count(STOCK, STOCK")),
                     mistake(
                             "Audited",
                             LARGE_ARGUMENT.formatted("", "(arguments = true)"),

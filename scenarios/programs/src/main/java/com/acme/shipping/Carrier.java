@@ -2,7 +2,6 @@ package com.acme.shipping;
 
 import com.acme.customs.Declaration;
 import dev.reknit.Atomic;
-import dev.reknit.RefusedCallException;
 import dev.reknit.programs.Shipping;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.lang.ref.Reference;
@@ -80,14 +79,10 @@ public final class Carrier implements Shipping {
         Depot caller = depot(other);
         List<Declaration> all =
                 owner.contents().values().stream().map(Parcel::declaration).toList();
-        try {
-            switch (batch) {
-                case JOURNALED -> caller.declare(all, value, fails);
-                case ATOMIC -> declare(caller, all, value, fails);
-                case ATOMIC_EACH -> all.forEach(each -> declare(caller, List.of(each), value, fails));
-            }
-        } catch (RefusedCallException woven) {
-            declare(owner, all, value, fails); // A woven part needs the lock of its owner.
+        switch (batch) {
+            case JOURNALED -> caller.declare(all, value, fails);
+            case ATOMIC -> declare(caller, all, value, fails);
+            case ATOMIC_EACH -> all.forEach(each -> declare(caller, List.of(each), value, fails));
         }
         Reference.reachabilityFence(owner);
     }

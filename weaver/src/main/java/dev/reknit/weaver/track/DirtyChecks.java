@@ -27,6 +27,9 @@ import net.bytebuddy.jar.asm.Type;
  * <p>An <i>open</i> field is a state field that is not logged, such as a public one. If a class of another nest
  * declares it, only the runtime knows whether the object has a mark, so the inserted code calls the runtime instead.
  *
+ * <p>Each read of durable state is preceded by the barrier of {@link dev.reknit.runtime.state.ReadLog}, which isolates
+ * atomic calls. All kinds of code have it, because a getter has only one body.
+ *
  * <p>A constructor also sets the object's initial mark and its birth, and omits the test while the object cannot have escaped. The
  * inserted code has no branch, so it needs no stack map frame.
  */
@@ -40,6 +43,7 @@ final class DirtyChecks extends Operands {
     private final Code codeKind;
     private final boolean hasUnloggedArrayWrites;
     private final boolean writesArrays;
+    private final boolean reportsReads;
     private final Construction construction;
 
     /** The kind of code that is rewritten. */
@@ -54,13 +58,15 @@ final class DirtyChecks extends Operands {
      *
      * @param hasUnloggedArrayWrites whether the code may change arrays, or let others do so, without logging that
      * @param writesArrays whether the code may change arrays at all
+     * @param reportsReads whether the code may use durable state, and so gets read barriers
      */
     DirtyChecks(
             MethodVisitor next,
             OpenFields openFields,
             Code codeKind,
             boolean hasUnloggedArrayWrites,
-            boolean writesArrays) {
+            boolean writesArrays,
+            boolean reportsReads) {
         super(next, openFields.type().version(), codeKind == Code.CONSTRUCTOR);
         this.openFields = openFields;
         this.nest = openFields.nest();
@@ -68,11 +74,16 @@ final class DirtyChecks extends Operands {
         this.codeKind = codeKind;
         this.hasUnloggedArrayWrites = hasUnloggedArrayWrites;
         this.writesArrays = writesArrays;
+        this.reportsReads = reportsReads;
         this.construction = new Construction(codeKind == Code.CONSTRUCTOR);
     }
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        if (opcode == Opcodes.GETFIELD && needsReadBarrier(owner, name)) {
+            mv.visitInsn(Opcodes.DUP);
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.READ_LOG, "reading", "(Ljava/lang/Object;)V", false);
+        }
         if (codeKind != Code.IN_SCOPES && openFields.mayChangeUnloggedOutsideNest(opcode, owner, name, descriptor)) {
             accessOpenField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
@@ -82,6 +93,13 @@ final class DirtyChecks extends Operands {
         } else {
             super.visitFieldInsn(opcode, owner, name, descriptor);
         }
+    }
+
+    private boolean needsReadBarrier(String owner, String name) {
+        return reportsReads
+                && !isNew(operand(0))
+                && isInitialized(operand(0))
+                && openFields.mayReadDurableState(owner, name);
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.LibraryLog;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.OpenFieldLog;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
@@ -26,6 +27,7 @@ final class Names {
     static final String LOG = Type.getInternalName(UndoLog.class);
     static final String LOG_DESCRIPTOR = Type.getDescriptor(UndoLog.class);
     static final String ARRAYS = Type.getInternalName(ArrayLog.class);
+    static final String READ_LOG = Type.getInternalName(ReadLog.class);
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
     static final String BIRTHS = Type.getInternalName(Births.class);

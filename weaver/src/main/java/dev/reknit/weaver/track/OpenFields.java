@@ -50,6 +50,24 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
                 && field(owner, name).filter(State::has).isPresent();
     }
 
+    /**
+     * Returns whether an atomic call that reads a field may be reading durable state that another call can change. The
+     * parts of a woven library are left out, since calls reach them through their owner.
+     */
+    boolean mayReadDurableState(String owner, String name) {
+        SavedClass saved = nest.saved().get(owner);
+        if (RawClassFile.isPlatform(owner)
+                || (saved == null && nest.find(owner) != null)
+                || (index.weavesLibrary() && (saved == null || saved.allowlist() == null))) {
+            return false;
+        }
+        FieldModel field = field(owner, name).orElse(null);
+        return field != null
+                && (State.has(field) || field.role() == FieldRole.TRANSIENT)
+                && (saved != null || !FieldChoice.isPrivate(field))
+                && !(field.isFinal() && FieldChoice.forTypeQueries(index).needsNoCopy(field.descriptor()));
+    }
+
     /** Returns whether a field is not logged, and may be in a snapshot. */
     boolean isCopied(String owner, String name, String descriptor) {
         return !RawClassFile.isPlatform(owner)

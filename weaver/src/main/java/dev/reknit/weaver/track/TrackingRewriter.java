@@ -270,7 +270,13 @@ public final class TrackingRewriter extends ClassVisitor {
         boolean letsArraysOut = found != null && found.letsArraysOut();
         // Within scopes, the method's own array writes are logged, but not those of the code that it passes arrays to.
         boolean hasUnloggedArrayWrites = code == DirtyChecks.Code.IN_SCOPES ? letsArraysOut : writesArrays;
-        return new DirtyChecks(next, openFields, code, hasUnloggedArrayWrites, writesArrays);
+        return new DirtyChecks(
+                next,
+                openFields,
+                code,
+                hasUnloggedArrayWrites,
+                writesArrays,
+                /* reportsReads= */ escapes.touches().isEnabled());
     }
 
     @Override

@@ -37,12 +37,9 @@ class AtomicWeavingTest {
     @Test
     void atomicMethods_commitAllOrNothing() throws Exception {
         assertThat(run("first"))
-                .isEqualTo("69, ann 63 [in, to bob, to bob], bob 35 [corrected, from ann], {bob=2} 0,"
-                        + " Bank$Teller.correct(Entry) was rolled back: it has changed Entry, which belongs to"
-                        + " dev.reknit.weaver.durable.Bank$Account \"bob\", without locking that object. Change it"
-                        + " in a method of that object, or pass that object to the atomic method, ann 99 [in, to"
-                        + " bob, to bob, all], bob 0 [corrected, from ann, given, all]");
+                .isEqualTo("69, ann 63 [in, to bob, to bob], bob 35 [corrected, corrected], {bob=2} 1, ann 99 [in, to"
+                        + " bob, to bob, all], bob 0 [corrected, corrected, given, all]");
         assertThat(run("second"))
-                .isEqualTo("ann 99 [in, to bob, to bob, all], bob 0 [corrected, from ann, given, all]");
+                .isEqualTo("ann 99 [in, to bob, to bob, all], bob 0 [corrected, corrected, given, all]");
     }
 }

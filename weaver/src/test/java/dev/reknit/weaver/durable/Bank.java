@@ -144,14 +144,8 @@ final class Bank {
             }
             teller.insist(ann, bob);
             teller.correct(bob, 0);
+            teller.correct(bob.entry(1));
             then = ann + ", " + bob + ", " + teller;
-            try {
-                teller.correct(bob.entry(1));
-                throw new AssertionError("did not throw");
-            } catch (IllegalStateException refused) {
-                check(then, ann + ", " + bob + ", " + teller);
-                then += ", " + refused.getMessage().replaceAll("@\\w+", "");
-            }
             give(bob, 1);
             bob.payAll(ann);
             return left + ", " + then + ", " + ann + ", " + bob;

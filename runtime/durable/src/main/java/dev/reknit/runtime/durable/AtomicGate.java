@@ -5,6 +5,7 @@ import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
+import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.commit.UnitChanges;
 import dev.reknit.runtime.event.Site;
@@ -100,6 +101,7 @@ public final class AtomicGate {
         int sampleWeight = meters.pick();
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
         unit.enter();
+        unit.reads(new ReadSet(unit, gate.site()));
         long began = sampleWeight == 0 ? 0 : Environment.current().clock().nanoTime();
         try {
             // One expression, so that the call is allocated before its scope takes the locks.
@@ -120,12 +122,15 @@ public final class AtomicGate {
     }
 
     /** Begins a call that locks neither its object nor its arguments, but only the objects that it goes on to call. */
-    AtomicCall openUnlocked(@Nullable Object self) {
+    AtomicCall openUnlocked(@Nullable Object self, @Nullable Object[] arguments) {
         AtomicGate detached = new AtomicGate(gate.detachedFrom(self), alternate);
         detached.statistics = currentStatistics();
         AtomicCall call = detached.open(/* self= */ null, /* arguments= */ null);
         if (call.meters != null) { // The call has its own unit.
             call.unit.skipCopiesOnRead();
+            if (call.unit.reads() instanceof ReadSet reads) {
+                reads.exempt(self, arguments);
+            }
         }
         return call;
     }
@@ -144,6 +149,9 @@ public final class AtomicGate {
             @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit enclosing) {
         enclosing.enter();
         try {
+            if (enclosing.depth() == 1) { // Only a database transaction surrounds the call.
+                enclosing.reads(new ReadSet(enclosing, gate.site()));
+            }
             return new AtomicCall(
                     gate.open(self, arguments, enclosing),
                     enclosing,
@@ -152,6 +160,9 @@ public final class AtomicGate {
                     /* sampleWeight= */ 0,
                     /* began= */ 0);
         } catch (Throwable refused) {
+            if (enclosing.depth() == 1) {
+                enclosing.reads(null);
+            }
             enclosing.leave();
             throw refused;
         }
@@ -212,8 +223,35 @@ public final class AtomicGate {
         /**
          * Rolls back a call whose body has thrown; the caller rethrows. If the call has updated rows in a surrounding
          * transaction, its objects stay changed too, and that transaction decides for both.
+         *
+         * @throws dev.reknit.AtomicConflictException after the rollback, if the body's reads have become invalid
          */
         public void failed(Throwable failure) {
+            RuntimeException conflict = null;
+            try {
+                ReadSet reads = ownReads();
+                conflict = reads == null ? null : reads.validateAfter(failure);
+            } finally {
+                rollBack(conflict == null ? failure : conflict);
+            }
+            if (conflict != null) {
+                throw conflict;
+            }
+        }
+
+        /** Returns the reads that this call must validate; null if it is nested in another atomic call. */
+        private @Nullable ReadSet ownReads() {
+            return (meters != null || unit.depth() == 1) && unit.reads() instanceof ReadSet reads ? reads : null;
+        }
+
+        private void validateReads() {
+            ReadSet reads = ownReads();
+            if (reads != null) {
+                reads.validate();
+            }
+        }
+
+        private void rollBack(Throwable failure) {
             if (meters != null) { // The outermost call rolls back the whole unit.
                 try {
                     unit.takeBack();
@@ -248,6 +286,7 @@ public final class AtomicGate {
         /**
          * Commits a call whose body has returned, unless an enclosing call or transaction does that.
          *
+         * @throws dev.reknit.AtomicConflictException if the call's reads have become invalid; it is rolled back
          * @throws dev.reknit.StateCaptureException if a changed object cannot be saved; the call is rolled back
          * @throws IllegalStateException if a changed object cannot take part; the call is rolled back
          * @throws StoreException if the changes could not be written, and are rolled back; or if the store failed
@@ -257,6 +296,9 @@ public final class AtomicGate {
         public void succeeded(@Nullable Object result) {
             try {
                 scope.bodyReturned();
+                if (meters == null) {
+                    validateReads();
+                }
             } catch (Throwable failure) {
                 failed(failure);
                 throw failure;
@@ -280,6 +322,7 @@ public final class AtomicGate {
                 // Created within the try, so that the unit is also rolled back if there is no memory for the lambda.
                 commit = () -> scope.succeeded(result, unit);
                 unit.applyDeferred();
+                validateReads(); // Last, since the call must have all its locks.
             } catch (Throwable failure) {
                 failed(failure);
                 throw failure;

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandle;
@@ -128,7 +129,9 @@ public final class ReadGate {
         if (movable != null) { // In a shared store, the outermost read has to update the object.
             return !movable.isUsedByThisThread();
         }
-        EarlyReads.reading(self, ReadGate.class);
+        if (ReadLog.current() == null) { // An atomic call validates its reads, and waits until they are durable.
+            EarlyReads.reading(self, ReadGate.class);
+        }
         return isSwitchedOn && isOutermostReadOfReplica(self);
     }
 

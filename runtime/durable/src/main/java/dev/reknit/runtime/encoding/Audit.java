@@ -43,10 +43,21 @@ public final class Audit {
     }
 
     /** Returns whether one woven object has a fingerprint, and differs from it. */
-    public static boolean differs(ObjectTable table, long number, Object object) {
+    private static boolean differs(ObjectTable table, long number, Object object) {
         return table.fingerprints().has(number)
                 && table.trial().write(object)
                 && !table.fingerprints().is(number, table.trial().print());
+    }
+
+    /** Returns whether one woven object has changed since it was saved, although no write was reported. */
+    public static boolean isChangedUnnoticed(ObjectTable table, Marked object) {
+        long number = table.keeper().number(object);
+        if (!table.fingerprints().has(number) || !isWatched(object)) {
+            return false;
+        }
+        return table.histories().get(number) instanceof FieldHistory fields
+                ? !table.histories().matches(object, fields)
+                : differs(table, number, object);
     }
 
     /** Returns the work done so far, in bytes or their equivalent in time. */

@@ -126,7 +126,7 @@ public final class ObjectTable extends Numbers {
     private Fingerprints auditFingerprints = new Fingerprints();
 
     /** The newly numbered objects that other graphs may still contain, until {@link #takeForeign}. */
-    private List<Marked> sharedWithOthers = new ArrayList<>(0);
+    private List<Object> sharedWithOthers = new ArrayList<>(0);
 
     /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
@@ -299,6 +299,10 @@ public final class ObjectTable extends Numbers {
     @Override
     public long findOrAdd(Object object) {
         long number = number(object);
+        // In a shared store, a part may return to a former owner, which still has its number.
+        if (gathersReferred && number != 0 && reloaded != null && object instanceof Marked part && Keeper.isShared(part)) {
+            addForeign(part);
+        }
         return isSavedNumber(number) ? noteReferred(number) : -markSaved(object, number);
     }
 
@@ -684,13 +688,18 @@ public final class ObjectTable extends Numbers {
      * Returns the objects that were numbered since the last call of this method, and that other graphs may still
      * contain.
      */
-    public List<Marked> takeForeign() {
+    public List<Object> takeForeign() {
         if (sharedWithOthers.isEmpty()) {
             return List.of();
         }
-        List<Marked> taken = sharedWithOthers;
+        List<Object> taken = sharedWithOthers;
         sharedWithOthers = new ArrayList<>(0);
         return taken;
+    }
+
+    /** Notes that other graphs may contain an object of this one. */
+    public void addForeign(Object part) {
+        sharedWithOthers.add(part);
     }
 
     /** Returns whether {@link #takeForeign} would return any objects. */

@@ -170,8 +170,7 @@ public final class CheckpointGate {
         HeldLocks unit = log.unit();
         InstanceLock lock = InstanceLock.of(self);
         if (unit != null) {
-            unit.throwIfCallsRefused(plan.site());
-            unit.keepReachable(self, lock);
+            unit.beforeNestedCall(self, lock, plan.site());
         }
         int heldBefore = lock.getHoldCount(); // The end of the call, or a failure here, returns to this count.
         LogScope scope;

@@ -135,6 +135,7 @@ abstract class CopyingScope extends Scope {
             }
             copyArgumentsOwnedBy(each, arguments);
             touchUnlocked(each);
+            ReadLog.obtained(each, log);
         }
     }
 

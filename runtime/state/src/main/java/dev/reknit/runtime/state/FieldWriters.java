@@ -70,6 +70,12 @@ public final class FieldWriters {
     /** Called before an object's fields are logged. Returns its new {@code own} bits. */
     public static int saving(Tracked object, long stamp, int own, int plain, int writer, UndoLog log) {
         if (!log.isOfOutermostCall(stamp)) {
+            if (log.unit() != null) {
+                ReadLog.writing(object, log);
+            }
+            if (ScopeSlot.hasWriteGuards) {
+                WriteGuard.beforeUse(object);
+            }
             return 0;
         }
         if (plain != 0 && isOtherThread(writer)) {

@@ -6,11 +6,9 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.UndoPoint;
-import dev.reknit.runtime.state.codecs.FollowedFields;
+import dev.reknit.runtime.state.codecs.MutableState;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -48,13 +46,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public abstract class HeldLocks {
-    private static final ClassValue<Boolean> HAS_STATE = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return hasState(type);
-        }
-    };
-
     /** Ends the message of an error that can occur because calls join database transactions. */
     public static final String JOIN_ADVICE = ". To let calls that are not @Atomic commit by themselves, set"
             + " reknit.store.<name>.joinTransactions = off";
@@ -99,6 +90,12 @@ public abstract class HeldLocks {
     /** Set by {@link #skipCopiesOnRead}. */
     boolean skipsCopiesOnRead;
 
+    /** The reads of the outermost atomic call, until they are validated; otherwise null. */
+    private @Nullable ReadLog reads;
+
+    /** Whether a rollback has undone changes, which other calls may have read without a lock. */
+    boolean hasUndoneChanges;
+
     /** Creates an instance that holds no locks. */
     protected HeldLocks() {}
 
@@ -118,6 +115,16 @@ public abstract class HeldLocks {
      */
     public final void skipCopiesOnRead() {
         skipsCopiesOnRead = true;
+    }
+
+    /** Returns the log of the running atomic call's reads; null if there is none. */
+    public final @Nullable ReadLog reads() {
+        return reads;
+    }
+
+    /** Sets the log that receives the reads from now on; null for none. */
+    public final void reads(@Nullable ReadLog log) {
+        reads = log;
     }
 
     // ---- implemented by the transaction
@@ -203,6 +210,7 @@ public abstract class HeldLocks {
     /**
      * Locks an object, unless this transaction already holds it.
      *
+     * @throws dev.reknit.AtomicConflictException if the object has changed since the running call has read it
      * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
      * @throws dev.reknit.LockTimeoutException if the object was not released in time
      */
@@ -215,10 +223,22 @@ public abstract class HeldLocks {
             lock.holder(this);
         }
         adopt(lock, heldBefore);
+        if (reads != null) {
+            reads.locked(lock);
+        }
+    }
+
+    /** Called before a nested call locks its receiver. If the receiver was read, it is locked and validated here. */
+    final void beforeNestedCall(Object receiver, InstanceLock lock, Site site) {
+        throwIfCallsRefused(site);
+        if (reads != null && reads.hasRead(lock)) {
+            lock(receiver, site);
+        }
+        keepReachable(receiver, lock);
     }
 
     /** Keeps an object reachable until the transaction ends. Called before the object is locked. */
-    final void keepReachable(Object object, InstanceLock lock) {
+    private void keepReachable(Object object, InstanceLock lock) {
         if (!lock.isHeldByCurrentThread()) {
             lockedObjects.add(object);
         }
@@ -301,7 +321,7 @@ public abstract class HeldLocks {
 
     private static List<Object> objectsToLock(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
         List<Object> objects = new ArrayList<>(4);
-        if (self != null && (InstanceLock.isDurable(self) || HAS_STATE.get(self.getClass()))) {
+        if (self != null && (InstanceLock.isDurable(self) || needsLock(self))) {
             objects.add(self);
         }
         if (arguments != null) {
@@ -314,44 +334,27 @@ public abstract class HeldLocks {
         return objects;
     }
 
+    /** Returns false for a service that only refers to values and durable objects. Its calls need not take turns. */
+    private static boolean needsLock(Object receiver) {
+        if (!MutableState.mayBeIn(receiver.getClass())) {
+            return false;
+        }
+        InstanceLock lock = InstanceLock.of(receiver);
+        Boolean hasState = lock.hasMutableState;
+        if (hasState == null) {
+            hasState = MutableState.isIn(receiver);
+            // A constructor that makes an atomic call may assign further fields.
+            lock.hasMutableState = hasState || !MutableState.hasNullField(receiver) ? hasState : null;
+        }
+        return hasState;
+    }
+
     /**
      * Returns whether an object is mutable state that needs its own lock. The parts of a durable object do not, because
      * their owner's lock guards them.
      */
     private static boolean isPlainState(Object object) {
-        return HAS_STATE.get(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
-    }
-
-    /**
-     * Returns whether the instances of a class have any mutable state. If not, as in a service that only refers to
-     * durable objects, calls on one instance need not exclude each other.
-     */
-    private static boolean hasState(Class<?> type) {
-        try {
-            for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
-                for (Field field : each.getDeclaredFields()) {
-                    if (isState(field)) {
-                        return true;
-                    }
-                }
-            }
-            return false;
-        } catch (LinkageError unreadable) {
-            return true;
-        }
-    }
-
-    /** A final field is no state if it refers to a constant, or to a checkpointed object, which has its own lock. */
-    private static boolean isState(Field field) {
-        if (field.isSynthetic() || !FollowedFields.isState(field)) {
-            return false;
-        }
-        Class<?> type = field.getType();
-        boolean isConstant = type.isPrimitive()
-                || type.isEnum()
-                || type == String.class
-                || type.isAnnotationPresent(dev.reknit.Checkpointed.class);
-        return !(Modifier.isFinal(field.getModifiers()) && isConstant);
+        return MutableState.mayBeIn(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
     }
 
     // ---- releasing locks
@@ -362,6 +365,9 @@ public abstract class HeldLocks {
      */
     final void release() {
         for (int i = locks.size() - 1; i >= 0; i--) {
+            if (hasUndoneChanges) {
+                locks.get(i).changed();
+            }
             locks.get(i).notifyLeaving(Answer.SAFE, /* site= */ null);
             locks.get(i).leave(/* heldBefore= */ 0);
         }
@@ -479,7 +485,7 @@ public abstract class HeldLocks {
     }
 
     /** Throws if calls are currently rejected. */
-    final void throwIfCallsRefused(Site site) {
+    private void throwIfCallsRefused(Site site) {
         if (refusal != null) {
             throw new RefusedCallException(site + " is refused: " + refusal);
         }

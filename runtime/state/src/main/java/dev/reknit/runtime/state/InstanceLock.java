@@ -14,6 +14,7 @@ import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -69,6 +70,9 @@ public final class InstanceLock extends ReentrantLock {
     private static final AtomicReferenceFieldUpdater<InstanceLock, @Nullable HeldLocks> HOLDER =
             AtomicReferenceFieldUpdater.newUpdater(InstanceLock.class, HeldLocks.class, "holder");
 
+    private static final AtomicIntegerFieldUpdater<InstanceLock> VERSION =
+            AtomicIntegerFieldUpdater.newUpdater(InstanceLock.class, "version");
+
     /** How often a waiting thread checks for a deadlock, and whether another transaction holds the lock. */
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -92,6 +96,11 @@ public final class InstanceLock extends ReentrantLock {
      * lock ({@code UnlockedUse}) compares the count, to notice overlapping calls. Written with the lock held.
      */
     private volatile int calls;
+
+    private volatile int version;
+
+    /** Whether an object that is not durable has mutable state; null until an atomic call has found out. */
+    transient @Nullable Boolean hasMutableState;
 
     /** The reason why changes are rejected; null if the object may be changed. */
     private transient volatile @Nullable String refusal;
@@ -214,6 +223,16 @@ public final class InstanceLock extends ReentrantLock {
 
     public int calls() {
         return calls;
+    }
+
+    /** Returns a number that differs from an earlier one if a call that has released the lock since may have written. */
+    public int version() {
+        return version;
+    }
+
+    /** Notes that the object was changed, or that changes were undone. Called before the lock is released. */
+    public void changed() {
+        VERSION.lazySet(this, version + 1);
     }
 
     /**
@@ -588,6 +607,7 @@ public final class InstanceLock extends ReentrantLock {
         }
         try {
             refusal = why;
+            changed(); // Another instance may take the object's place.
         } finally {
             unlock();
         }

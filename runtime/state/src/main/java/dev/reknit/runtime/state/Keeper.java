@@ -401,6 +401,7 @@ public abstract class Keeper {
         if (!has(mark, REPORTS_EXPOSURE)) {
             return;
         }
+        ReadLog.exposing(holder, part);
         if (has(mark, SHARED)) {
             sharersAndOwner(holder).forEach(each -> each.handedOut(holder, part));
             return;

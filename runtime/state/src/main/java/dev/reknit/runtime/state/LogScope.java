@@ -492,7 +492,7 @@ public final class LogScope extends CopyingScope {
         }
         undone = true;
 
-        log.rollback().announceConflicts(lock);
+        log.rollback().announce(lock);
         // Second, leave to the enclosing scope what its own rollback needs: touches, entries and snapshots. The touches
         // come first, so that the entries which are logged again count as newer.
         if (touches != null && depth > 0) {

@@ -18,6 +18,12 @@ public final class OpenFieldLog {
         if (object == null || (object instanceof Marked marked && !Births.logs(marked, log))) {
             return;
         }
+        if (log.unit() != null) {
+            ReadLog.writing(object, log);
+            if (!(object instanceof Marked)) { // Its owner may have been locked after the caller obtained it.
+                TouchLog.writing(object, log);
+            }
+        }
         log.touches().touchNewEntity(object);
         reading(object, object, log); // Copies the object itself, if it has a mark.
         log.touches().touchUnlocked(object, /* unwraps= */ false); // An unwoven part has no mark.

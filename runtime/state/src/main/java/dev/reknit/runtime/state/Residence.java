@@ -86,13 +86,18 @@ public interface Residence {
         }
     }
 
-    /**
-     * Has a check run before the writes to a keeper's tracked parts, for as long as the caller refers to it.
-     *
-     * @param check receives the part, and throws to reject the write
-     */
-    static void guardWrites(Keeper keeper, Consumer<Object> check) {
-        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
+    /** Protects the tracked parts of a shared object from changes without its lock. */
+    interface Guard {
+        /** Throws to reject a write to a part. */
+        void checkWrite(Object part);
+
+        /** Called before a call first logs or copies a part, and so may change it. Must not throw. */
+        void beforeUse(Marked part);
+    }
+
+    /** Has a guard see the writes to a keeper's tracked parts, for as long as the caller refers to it. */
+    static void guardWrites(Keeper keeper, Guard guard) {
+        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), guard);
         ScopeSlot.hasWriteGuards = true;
     }
 

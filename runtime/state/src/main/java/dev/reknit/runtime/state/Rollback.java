@@ -239,8 +239,17 @@ public final class Rollback {
         snapshots = List.of();
     }
 
-    /** Has the changes that have stayed saved like those made outside of calls. {@code lock} is that of the receiver. */
-    void announceConflicts(@Nullable InstanceLock lock) {
+    /**
+     * Invalidates the reads that atomic calls may have made of the undone changes, and has the changes that have stayed
+     * saved like those made outside of calls. {@code lock} is that of the receiver.
+     */
+    void announce(@Nullable InstanceLock lock) {
+        HeldLocks unit = log.unit();
+        if (restored > 0 && unit != null) {
+            unit.hasUndoneChanges = true;
+        } else if (restored > 0 && lock != null) {
+            lock.changed();
+        }
         if (conflicts.isEmpty()) {
             return;
         }

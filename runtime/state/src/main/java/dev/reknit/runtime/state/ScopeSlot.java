@@ -166,6 +166,16 @@ public final class ScopeSlot {
         return (int) thread.getId() & (COUNT - 1);
     }
 
+    /** Like {@link #current}, before a change of a tracked collection. */
+    static @Nullable UndoLog beforeChange(Object collection) {
+        checkWrite(collection);
+        UndoLog log = current();
+        if (log != null && log.unit() != null) {
+            ReadLog.writing(collection, log);
+        }
+        return log;
+    }
+
     /** As {@link WriteGuard#check}, without loading that class. */
     static boolean checkWrite(@Nullable Object object) {
         return hasWriteGuards && object instanceof Marked part && WriteGuard.check(part);

@@ -93,6 +93,9 @@ final class ScopeTouches {
     boolean add(Object object, PartLayout layout, boolean certain) {
         Touch touch = findUnlessStale(object);
         if (touch == null) {
+            if (ScopeSlot.hasWriteGuards) {
+                WriteGuard.beforeUse(object);
+            }
             touch = new Touch(object, layout, certain, log.mark(), MarkRepair.callersClaim(object));
             append(touch);
             setRecent(touch, touch.before);

@@ -265,6 +265,11 @@ public abstract class StateParts {
         return PartOwners.isUsed();
     }
 
+    /** Returns the durable objects that {@linkplain #own own} a part, or once did. */
+    public static List<Object> owners(Object part) {
+        return PartOwners.roots(part);
+    }
+
     /** Returns the durable objects that may {@linkplain #own own} a part; none if this thread has locked one. */
     public static List<Object> unlockedOwners(Object part) {
         return PartOwners.unlocked(part).stream()

@@ -388,6 +388,10 @@ final class Touches {
             return false;
         }
         if (!scope.hasCopied(object) && !scope.touches().hasAnyCopy(object)) {
+            ReadLog reads = ReadLog.of(log);
+            if (reads != null) {
+                reads.use(object, root); // Usually locks the owner.
+            }
             UnlockedUse use = new UnlockedUse(owners.get(0), InstanceLock.of(root));
             // The use must outlast the deferred tasks that report its changes. Deferring twice puts its end after them.
             log.afterwards(() -> log.afterwards(use::end));

@@ -164,8 +164,7 @@ public final class UndoLog extends EntryStack {
 
     /** Like {@link #current()}, before a change of a tracked collection. Throws if its owner forbids the change. */
     public static @Nullable UndoLog current(Object collection) {
-        ScopeSlot.checkWrite(collection);
-        return ScopeSlot.current();
+        return ScopeSlot.beforeChange(collection);
     }
 
     /**
@@ -430,6 +429,9 @@ public final class UndoLog extends EntryStack {
 
     /** Like {@link #reach(Object, UndoLog)}, given the object that holds the value, if that is known. */
     public static void reach(@Nullable Object holder, @Nullable Object object, UndoLog log) {
+        if (log.unit != null) {
+            ReadLog.obtained(object, log);
+        }
         if (object != null
                 && object.getClass() != log.lastClassWithoutCopy
                 && !log.scopes.innermost().reach(holder, object)) {

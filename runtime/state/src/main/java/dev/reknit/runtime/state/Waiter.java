@@ -30,7 +30,7 @@ public final class Waiter implements AutoCloseable {
     private final Supplier<@Nullable Thread> awaited;
     private final Supplier<String> doing;
 
-    /** Whether this thread resolves a deadlock without failing a call. Only such waiters then see its edge. */
+    /** Whether this thread resolves a deadlock without failing another call. Only such waiters then see its edge. */
     private final boolean givesWay;
 
     private Waiter(Supplier<@Nullable Thread> awaited, Supplier<String> doing, boolean givesWay) {
@@ -52,6 +52,11 @@ public final class Waiter implements AutoCloseable {
     /** Registers a rollback, which goes on without the lock if it finds a deadlock. */
     public static Waiter ofRollback(Supplier<@Nullable Thread> awaited) {
         return register(new Waiter(awaited, () -> "waits to roll back a nested call", /* givesWay= */ true));
+    }
+
+    /** Registers a call that fails in place of the other calls of a deadlock. The suppliers are those of {@link #begin}. */
+    public static Waiter givingWay(Supplier<@Nullable Thread> awaited, Supplier<String> doing) {
+        return register(new Waiter(awaited, doing, /* givesWay= */ true));
     }
 
     private static Waiter register(Waiter waiter) {

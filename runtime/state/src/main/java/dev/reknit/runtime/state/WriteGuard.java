@@ -2,12 +2,11 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.util.function.Consumer;
 
 /** Lets a durable object reject the writes to its tracked parts. Thread-safe. */
 final class WriteGuard {
     /** The checks by the ids of their keepers. They outlast a keeper, whose parts have no owner during a reload. */
-    static final Cache<Long, Consumer<Object>> CHECKS =
+    static final Cache<Long, Residence.Guard> CHECKS =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private WriteGuard() {}
@@ -16,8 +15,18 @@ final class WriteGuard {
     static boolean check(Marked part) {
         var check = Keeper.hasNumber(part) && !UndoLog.isPaused() ? CHECKS.getIfPresent(Keeper.ownerId(part)) : null;
         if (check != null) {
-            check.accept(part);
+            check.checkWrite(part);
         }
         return check != null;
+    }
+
+    /** Shows a part to its owner before a call logs or copies it. */
+    static void beforeUse(Object object) {
+        if (object instanceof Marked part && Keeper.hasNumber(part)) {
+            Residence.Guard guard = CHECKS.getIfPresent(Keeper.ownerId(part));
+            if (guard != null) {
+                guard.beforeUse(part);
+            }
+        }
     }
 }

@@ -86,7 +86,7 @@ class ThreadedApplicationsTest {
                 .containsExactly(
                         "stop: declined 0 true",
                         "eviction: declined {bob=guest}",
-                        "reader: RefusedCallException 3", // Its commit cannot rule out that it wrote.
+                        "reader: returned 3", // It has locked the owner of the counter.
                         "failing-reader: declined 3",
                         "retry: conflict 1 {tea=2}",
                         "outer-retry: conflict 1 {tea=2}");

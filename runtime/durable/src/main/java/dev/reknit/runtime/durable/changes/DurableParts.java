@@ -51,6 +51,9 @@ final class DurableParts extends StateParts {
         hasUnwoven = hasUnwoven || UNWOVEN.get(part.getClass());
         if (hasUnwoven && CopyRules.isCopied(part) && !FixedObjects.isFixed(part)) {
             own(part);
+            if (binding.object().isMovable() && UNWOVEN.get(part.getClass()) && !isOnlyOwner(part)) {
+                table.addForeign(part);
+            }
         }
     }
 

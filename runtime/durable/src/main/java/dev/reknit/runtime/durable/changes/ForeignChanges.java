@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.encoding.Audit;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
@@ -19,6 +20,7 @@ import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
@@ -270,6 +272,36 @@ public final class ForeignChanges {
         runUntracked(() -> verifications.advance(/* fileBytes= */ Long.MAX_VALUE));
         runUntracked(state::compareIfSmall);
         return edits();
+    }
+
+    /**
+     * Adds the woven parts that reflection has changed to the {@link #edits}. Needs the fingerprints of
+     * {@link #compareAll}.
+     *
+     * @param start the durable object or a part, at which the audit begins
+     * @param maxWork the {@linkplain Audit#work work} after which it ends
+     * @return whether it has reached all parts behind {@code start}
+     */
+    public boolean audit(Object start, long maxWork) {
+        if (pending.isAllChanged()) {
+            return true;
+        }
+        Audit audit = new Audit(state.table(), start);
+        runUntracked(() -> audit.goOn(maxWork, each -> {
+            if (!pending.isKnownToBeChanged(each)) {
+                edits.add(each);
+            }
+        }));
+        return audit.isDone();
+    }
+
+    /** Returns whether a woven part differs from the stored state, although no write was reported. */
+    public boolean isChangedUnnoticed(Marked part) {
+        boolean[] differs = {false};
+        if (!pending.isAllChanged() && !pending.isKnownToBeChanged(part)) {
+            runUntracked(() -> differs[0] = Audit.isChangedUnnoticed(state.table(), part));
+        }
+        return differs[0] && !confirm(Collections.singleton(part)).isEmpty();
     }
 
     /**

@@ -89,6 +89,13 @@ public final class EarlyReads {
         }
     }
 
+    /** Makes the transaction of this thread, which has read the object without its lock, wait for the last record. */
+    void readByTransaction() {
+        if (isFsyncPending()) {
+            UndoLog.afterScopes(waitForFsync);
+        }
+    }
+
     /** Notes that a method is about to read an object without its lock; {@code gate} is the class that calls this. */
     public static void reading(Object self, Class<?> gate) {
         InstanceLock lock = InstanceLock.of(self);

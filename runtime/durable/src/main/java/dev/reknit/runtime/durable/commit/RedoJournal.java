@@ -104,6 +104,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
             throw exhausted;
         }
         if (lastCallChanged) {
+            object().lock().changed();
             unsaved().pending().markFileStale(); // The next checkpoint has to write a file.
         }
         if (unsaved().callChanges().metForeign()) { // The call may have changed parts of other durable objects.
@@ -180,6 +181,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
             if (flags == 0 && arguments.length == 0 && commit.isEmpty()) {
                 commit.skip();
                 return false;
+            }
+            if (object().isMovable()) {
+                Takeovers.refuseShared(label.length > 0 ? Objects.requireNonNull(currentCall).method() : "A call", unsaved());
             }
             if (savesReferred) {
                 referred().save(/* inOrder= */ true);

@@ -7,7 +7,6 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.context.StoreContext;
@@ -20,10 +19,7 @@ import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +48,6 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** Encodes and appends the changes of the objects. */
     private final Commit changes;
 
-    /** The journals of all objects that the unit has changed, in any store. */
-    private final Set<CallJournal> changedInUnit;
-
     /** The last Unit record of this transaction; null if there is none, as when a redo record has sufficed. */
     private @Nullable UnitRecord lastRecord;
 
@@ -64,9 +57,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** Whether this store's records are committed as part of the deciding transaction. */
     private boolean isCommittedByDecider;
 
-    StoreParticipant(StoreContext store, Set<CallJournal> changedInUnit) {
+    StoreParticipant(StoreContext store) {
         this.store = store;
-        this.changedInUnit = changedInUnit;
         this.changes = new Commit(store.storage());
     }
 
@@ -179,7 +171,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
         changes.encode();
         for (int i = 0; i < objects.size(); i++) {
-            checkSharedParts(unit, objects.get(i).calls());
+            Takeovers.refuseShared(unit, objects.get(i).calls().forCommit());
         }
         try {
             store.storage().checkAvailable();
@@ -202,48 +194,6 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         } catch (StoreException unwritten) {
             throw noEffectFailure(unit, unwritten);
         }
-    }
-
-    /**
-     * Rejects a part that the unit has added to two objects. A part that the other object already contained before the
-     * unit is rejected later, when the part changes. A shared store also reports it now, since other processes load two
-     * copies of it at once.
-     *
-     * <p>Both objects also encode the new parts of an element that has moved from one to the other, so only a search of
-     * their states shows whether a part is shared.
-     */
-    private void checkSharedParts(AtomicUnit unit, CallJournal journal) {
-        CommitView own = journal.forCommit();
-        if (!own.table().hasForeign()) { // No part was taken over from another object.
-            return;
-        }
-        Map<CommitView, List<Object>> newPartsByOwner = new LinkedHashMap<>();
-        Takeovers.forEach(own, (part, other) -> {
-            if (other.object().lock().isHeldByCurrentThread() && other.isNew(part)) {
-                newPartsByOwner.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
-            } else if (isInSharedStore()) {
-                Takeovers.reportNow(part, own, other, unit.site(), hasChanged(other));
-            }
-        });
-        if (newPartsByOwner.isEmpty()) {
-            return;
-        }
-        newPartsByOwner.forEach((other, parts) -> {
-            List<Object> stillInOther = other.having(parts); // Searches the state for these parts.
-            List<Object> shared = own.having(stillInOther);
-            if (!shared.isEmpty()) {
-                throw UnitChanges.shared(unit, shared.get(0), other.object(), journal.object());
-            }
-        });
-    }
-
-    private boolean hasChanged(CommitView state) {
-        for (CallJournal each : changedInUnit) {
-            if (each.forCommit() == state) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Returns whether the journal has to record a removal. A shared store deletes the object's rows instead. */

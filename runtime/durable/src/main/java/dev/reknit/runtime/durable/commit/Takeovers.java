@@ -1,14 +1,22 @@
 package dev.reknit.runtime.durable.commit;
 
+import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.types.FixedObjects;
-import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.StateParts;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -17,19 +25,28 @@ import java.util.function.BiConsumer;
  * before. The caller holds the lock of the receiving object.
  */
 public final class Takeovers {
+    /** How often a state is searched before its running calls make the commit fail. */
+    private static final int MAX_SEARCHES = 10;
+
     private Takeovers() {}
 
     /**
      * Passes to a consumer each part that a state has taken over since the last call, once for every other state that
      * may still contain it. Omits immutable parts, whose copies cannot come to differ.
      */
-    static void forEach(CommitView state, BiConsumer<Object, CommitView> to) {
+    private static void forEach(CommitView state, BiConsumer<Object, CommitView> to) {
         assert state.object().isLocked();
-        List<Marked> taken = state.table().takeForeign();
+        List<Object> taken = state.table().takeForeign();
         for (int i = 0; i < taken.size(); i++) {
-            Marked part = taken.get(i);
+            Object part = taken.get(i);
             if (FixedObjects.isFixed(part)) {
                 continue;
+            }
+            for (Object root : part instanceof Marked ? List.of() : StateParts.owners(part)) {
+                if (InstanceLock.listenerOf(root) instanceof CommitTarget other
+                        && other.calls().forCommit() != state) {
+                    to.accept(part, other.calls().forCommit());
+                }
             }
             List<Keeper> sharers = Keeper.sharing(part);
             for (int k = 0; k <= sharers.size(); k++) {
@@ -70,41 +87,77 @@ public final class Takeovers {
     }
 
     /**
-     * Reports a part that a transaction has added to one state, if another state still contains it. Never waits for the
-     * other object's lock, since that could deadlock; if it is busy, a later commit searches instead.
+     * Rejects a record that is encoded, but not yet appended, if it adds a part that another object still contains. That
+     * applies to all parts if either object is in a shared store: other processes load two copies, whose updates would
+     * overwrite each other here. Elsewhere it applies to the parts that one transaction adds to both.
      *
-     * <p>The search takes time proportional to both states, so it is done once for each <i>kind</i> of takeover. A kind
-     * is more specific than the classes, so that a harmless move rarely uses up the search for a part that is shared.
+     * <p>Only a search distinguishes such a part from one that has moved, so a move takes time proportional to the state
+     * of its former owner.
      *
-     * @param site the method in which the transaction began
-     * @param isGiverChanged whether the transaction has changed the other state, as a move within it does
+     * @param call names the call in the message
      */
-    static void reportNow(Object part, CommitView own, CommitView other, Site site, boolean isGiverChanged) {
-        ObjectContext taker = own.object();
-        ObjectContext giver = other.object();
-        boolean isGiverLocked = giver.lock().isHeldByCurrentThread();
-        boolean isGiverSaved = giver.isReady() && !giver.isRemovedInUnit();
-        if (JournalOwner.of(part) != null || !isGiverSaved || !giver.lock().tryLock()) {
+    static void refuseShared(Object call, CommitView own) {
+        if (!own.table().hasForeign()) { // No part was taken over from another object.
             return;
         }
-        try {
-            Kind kind = new Kind(
-                    taker.type().type(), giver.type().type(), part.getClass(), site, isGiverLocked, isGiverChanged);
-            if (taker.store().isFirst(kind) && searches(other, part) && searches(own, part)) {
-                taker.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), taker, giver);
+        Map<CommitView, List<Object>> partsByOwner = new LinkedHashMap<>();
+        forEach(own, (part, other) -> {
+            ObjectContext giver = other.object();
+            boolean isRefusable = own.object().isMovable() || giver.isMovable()
+                    ? JournalOwner.of(part) == null && giver.isReady() && !isRemovedByThisThread(giver)
+                    : giver.lock().isHeldByCurrentThread() && other.isNew(part);
+            if (isRefusable) {
+                partsByOwner.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
+            } else if (own.object().store().isOfOneObject()) {
+                reportLater(part, own, other);
             }
-        } finally {
-            giver.lock().unlock();
-        }
+        });
+        partsByOwner.forEach((other, parts) -> {
+            // Both objects encode the new parts of an element that has moved from one to the other.
+            List<Object> shared = search(own, search(other, parts));
+            if (!shared.isEmpty()) {
+                throw UnitChanges.shared(call, shared.get(0), other.object(), own.object());
+            }
+            // The former owner releases a part that has moved earlier, so that it is not searched for each reference.
+            parts.stream()
+                    .filter(each -> each instanceof Marked && !own.isNew(each))
+                    .forEach(own.table().keeper()::notifyOthers);
+        });
     }
 
-    /** The takeovers for which {@link #reportNow} searches only once. */
-    private record Kind(
-            Class<?> taker, Class<?> giver, Class<?> part, Site site, boolean isGiverLocked, boolean isGiverChanged) {}
+    private static boolean isRemovedByThisThread(ObjectContext object) {
+        return object.lock().isHeldByCurrentThread() && object.isRemovedInUnit();
+    }
 
-    /** As {@link #saves}, without counting the parts that the search reads as handed out. */
-    private static boolean searches(CommitView state, Object part) {
-        return state.watchList().suspend(() -> saves(state, part));
+    /**
+     * Returns the parts that a state contains. A busy state is searched without its lock, since waiting could deadlock
+     * two opposite moves. Only if its call disturbs that search does this method wait, briefly.
+     */
+    private static List<Object> search(CommitView state, List<Object> parts) {
+        Object root = state.object().object();
+        InstanceLock lock = state.object().lock();
+        if (root == null || parts.isEmpty()) {
+            return List.of();
+        }
+        for (int attempt = 0; attempt < MAX_SEARCHES; attempt++) {
+            List<Object> found = new ArrayList<>();
+            boolean waits = attempt > 0 || !lock.isLocked() || lock.isHeldByCurrentThread();
+            boolean isSearched = waits
+                    && state.betweenCalls(() -> {
+                        found.addAll(UndoLog.readPaused(() -> state.having(parts)));
+                        return true;
+                    });
+            if (isSearched) {
+                return found;
+            }
+            GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), root);
+            found.addAll(UndoLog.readPaused(() -> walk.find(parts)));
+            if (!walk.isIncomplete()) {
+                return found;
+            }
+        }
+        throw new LockTimeoutException("The call was rolled back: it has taken a part from " + state.object()
+                + ", which other calls keep busy. Retry it, or move the part in an @Atomic method");
     }
 
     /**

@@ -161,8 +161,9 @@ public final class UnitChanges implements ChangedObjects {
 
     private void enlist(CommitTarget target) {
         ObjectContext object = target.calls().object();
+        object.lock().changed();
         MovableObject movable = MovableObject.of(object.lock());
-        StoreParticipant participant = new StoreParticipant(object.store(), toCommit);
+        StoreParticipant participant = new StoreParticipant(object.store());
         if (movable == null) {
             unit.enlist(participant).add(target); // The unit may already have a participant for this store.
         } else {
@@ -455,11 +456,11 @@ public final class UnitChanges implements ChangedObjects {
      * Returns the exception for a part that two objects share. Recovery would create two copies, and a change of one
      * would no longer change the other.
      */
-    static RefusedCallException shared(AtomicUnit unit, Object part, ObjectContext one, ObjectContext other) {
-        return new RefusedCallException(unit + " was rolled back: " + name(part) + " belongs to both " + one + " and "
+    static RefusedCallException shared(Object call, Object part, ObjectContext one, ObjectContext other) {
+        return new RefusedCallException(call + " was rolled back: " + name(part) + " belongs to both " + one + " and "
                 + other + ", and each would have its own copy after a restart. Keep it in one of them, and its key"
                 + " in the other; or make it durable itself, with @Checkpointed and a @Key; or make it"
-                + " immutable, with final fields");
+                + " immutable, with final fields. To move it, add and remove it in one @Atomic method");
     }
 
     private static String name(Object part) {

@@ -175,6 +175,7 @@ final class CallListener implements JournalOwner, CommitTarget {
         }
         boolean hasChanged = callJournal.callEnded(log, from, settled);
         if (hasChanged) {
+            context.lock().changed();
             callJournal.earlyReads().changed();
             checkpointer.changedByCall();
         }
@@ -218,6 +219,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Notes that an enclosing call has rolled back a committed call, which changes the state again. */
     @Override
     public void takenBack() {
+        context.lock().changed();
         callJournal.unsaved().pending().rolledBack();
         context.measures().changed();
     }

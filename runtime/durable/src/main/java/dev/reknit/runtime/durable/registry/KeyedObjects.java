@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.registry;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
@@ -15,6 +16,8 @@ import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.outbox.OutboxSweep;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
@@ -99,6 +102,25 @@ public final class KeyedObjects {
         if (replicated && !creates) { // Another member may have removed a cached object.
             return durables.home(type).exists(type, identity(key)) ? get(key, factory, /* creates= */ true) : null;
         }
+        Object object = findOrLoad(key, factory, creates);
+        if (object == null && ReadLog.current() != null && !type.isOfRuntime()) {
+            ObjectCache.Entry entry = entries.get(key);
+            if (entry == null || !entry.cached().isRemovedByThisThread()) {
+                ReadSet.notFound(identity(key), () -> isCreatedByAnotherCall(key));
+            }
+        }
+        return object;
+    }
+
+    /** Returns whether an object is stored, or another transaction of this process may be about to store it. */
+    private boolean isCreatedByAnotherCall(Object key) {
+        ObjectCache.Entry entry = entries.get(key);
+        InstanceLock lock = entry == null ? null : InstanceLock.of(entry.cached().object());
+        return (lock != null && lock.isHeldByUnit() && !lock.isHeldByCurrentThread())
+                || durables.home(type).exists(type, identity(key));
+    }
+
+    private @Nullable Object findOrLoad(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
         while (true) {
             ObjectCache.Entry entry = findEntryOrDropClosed(key);
             if (entry != null) {

@@ -91,6 +91,7 @@ public final class LiveRestore {
                     return apply(states);
                 }
             } finally {
+                locked.forEach(each -> each.lock().changed());
                 locked.forEach(each -> each.lock().unlock());
             }
         }

@@ -3,17 +3,21 @@ package dev.reknit.runtime.durable.shared;
 import static java.util.function.Predicate.not;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +28,16 @@ import org.jspecify.annotations.Nullable;
  * when a call commits. An <i>edit</i>, a change without the lock, is always undone in the same way: the image is
  * discarded, and the reload restores the stored state. It replaces a part that a comparison has found, so the editor
  * keeps an outdated one, which no call can store.
+ *
+ * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.Audit audit} of all woven parts
+ * is too expensive for each call. So a part is compared whenever it could reach the store: before a call first changes
+ * or copies it, and before a checkpoint. To undo an edit early, each lock also audits a small state, or else the last
+ * result that a query has returned.
  */
 final class ExactParts {
+    /** The work of an audit that is cheap compared with locking a row: about a hundred parts. */
+    private static final long MAX_AUDIT_WORK = 1 << 14;
+
     private final ObjectCopy copy;
 
     /** The checks of the current state and of the one before, which the barriers refer to weakly. */
@@ -40,13 +52,38 @@ final class ExactParts {
     /** A part whose edit was discarded, until a call has thrown for it. */
     private @Nullable Object discarded;
 
+    /** The woven parts that the running call has used; see {@link #examine}. */
+    private Set<Object> examined = Collections.emptySet();
+
+    /** One of them that was edited before the call. */
+    private @Nullable Object editedBeforeCall;
+
+    /** The last woven result of a method, until the next lock. Written by any thread. */
+    private volatile @Nullable Marked lastResult;
+
+    /** Whether the last audit of the state has left out parts. If so, only a checkpoint causes another. */
+    private boolean isLarge;
+
+    /** Whether the object is being locked for a checkpoint. */
+    private boolean auditsAll;
+
     ExactParts(ObjectCopy copy) {
         this.copy = copy;
     }
 
     /** Guards the state that is about to be loaded. */
     void guard() {
-        Consumer<Object> check = this::check;
+        Residence.Guard check = new Residence.Guard() {
+            @Override
+            public void checkWrite(Object part) {
+                check(part);
+            }
+
+            @Override
+            public void beforeUse(Marked part) {
+                examine(part);
+            }
+        };
         checks[1] = checks[0];
         checks[0] = check;
         Residence.guardWrites(state().table().keeper(), check);
@@ -73,6 +110,53 @@ final class ExactParts {
         return copy.isUpdating() || UndoLog.readPaused(() -> walk.reaches(part)) || walk.isIncomplete();
     }
 
+    /** Compares a woven part at its first use by a call, whose commit would store an earlier edit along with its own. */
+    private void examine(Marked part) {
+        // Any other state was audited completely when it was locked.
+        if (isLarge && isInitialized && state().object().isLocked() && !copy.isUpdating()) {
+            if (examined.isEmpty()) {
+                examined = Collections.newSetFromMap(new IdentityHashMap<>(4));
+            }
+            if (examined.add(part)
+                    && editedBeforeCall == null
+                    && copy.foreignChanges().isChangedUnnoticed(part)) {
+                editedBeforeCall = part;
+                isReported = true;
+                state().object().store().report(StoreCode.SHARED_EDIT_DISCARDED, state(), SharedCall.typeOf(part));
+            }
+        }
+    }
+
+    /** Notes the result of a method, which the caller may edit. Needs no lock. */
+    void returned(@Nullable Object result) {
+        if ((result instanceof Optional<?> optional ? optional.orElse(null) : result) instanceof Marked part) {
+            lastResult = part;
+        }
+    }
+
+    /** Makes the next {@link #findEdits} audit the whole state. */
+    void beforeCheckpoint() {
+        auditsAll = true;
+    }
+
+    /** Returns the edits of all untracked parts, and of those woven parts that are due for an audit. */
+    private Set<Object> compare() {
+        ForeignChanges changes = copy.foreignChanges();
+        Set<Object> edits = changes.compareAll();
+        Marked result = lastResult;
+        lastResult = null;
+        if (auditsAll || state().isAlwaysAudited()) {
+            auditsAll = false;
+            isLarge = !changes.audit(copy.self, Long.MAX_VALUE);
+        } else if (!isLarge) {
+            isLarge = !changes.audit(copy.self, MAX_AUDIT_WORK);
+        }
+        if (isLarge && result != null && state().table().isKnown(result)) {
+            boolean unused = changes.audit(result, MAX_AUDIT_WORK);
+        }
+        return edits;
+    }
+
     /** Accepts the changes that a factory, a recovery or a failed call has made. */
     void acceptChanges() {
         Set<Object> edits = copy.foreignChanges().compareAll();
@@ -84,7 +168,12 @@ final class ExactParts {
     /** Discards the image if a part is edited. No call may be running. */
     void findEdits() {
         boolean isReady = isInitialized && state().object().isReady();
-        Object part = isReady ? firstPart(copy.foreignChanges().compareAll()) : null;
+        if (editedBeforeCall != null) { // The reload replaces it.
+            copy.foreignChanges().edits().add(editedBeforeCall);
+        }
+        editedBeforeCall = null;
+        examined = Collections.emptySet();
+        Object part = isReady ? firstPart(compare()) : null;
         if (part != null && !isReported) {
             isReported = true;
             discarded = part;
@@ -113,6 +202,9 @@ final class ExactParts {
 
     /** Throws if the call's records may have a change to an untracked part that the call itself has not obtained. */
     void beforeCommit(@Nullable UndoLog log) {
+        if (editedBeforeCall != null) {
+            throw refusal(editedBeforeCall);
+        }
         Set<Object> edits = copy.foreignChanges().edits();
         edits.removeIf(not(CopyRules::isCopied).or(not(copy.foreignChanges()::isCommitted)));
         if (log != null && !edits.isEmpty()) {
@@ -136,7 +228,10 @@ final class ExactParts {
     private @Nullable Object firstPart(Set<Object> objects) {
         List<Object> parts = copy.foreignChanges().confirm(objects);
         objects.forEach(state().table()::watch);
-        objects.removeIf(any -> parts.isEmpty());
+        if (parts.isEmpty()) {
+            objects.forEach(state().table()::expect);
+            objects.clear();
+        }
         return parts.isEmpty() ? null : parts.get(0);
     }
 

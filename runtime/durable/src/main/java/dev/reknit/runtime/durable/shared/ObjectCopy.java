@@ -217,6 +217,7 @@ final class ObjectCopy {
             UndoLog.apart(() -> catchUpOrReload(version));
             return true;
         } finally {
+            durable.lock().changed();
             endChanges();
             updates.incrementAndGet();
         }
@@ -530,6 +531,7 @@ final class ObjectCopy {
 
     /** Notes the result of a getter, which cannot have made a copy. Needs no lock. */
     void returnedByGetter(@Nullable Object result) {
+        exact.returned(result);
         if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
             hasExposedCollection = true;
         }
@@ -537,6 +539,7 @@ final class ObjectCopy {
 
     /** Notes the result of a call. A collection in it matters only if it is a part, now or after the commit. */
     void returnedByCall(Object result) {
+        exact.returned(result);
         if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
             noteIfPart(result);
             unsavedResult = isOpen(changes()) ? result : null;

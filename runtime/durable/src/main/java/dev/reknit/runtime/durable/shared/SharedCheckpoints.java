@@ -101,7 +101,7 @@ final class SharedCheckpoints {
                         || reason == CheckpointReason.LOG_SIZE
                         || durable.context().measures().changes() > 0
                         || durable.unsaved().mayHaveChanged()) {
-                    shared.lockedWithin(limitNanos, () -> writeFile(reason, evenIfUnchanged));
+                    shared.lockedAndAudited(limitNanos, () -> writeFile(reason, evenIfUnchanged));
                 }
             }
         }

@@ -28,6 +28,7 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.UndoLog;
@@ -359,6 +360,15 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return lockedWithin(limitNanos, () -> awaitLock(limitNanos), task);
     }
 
+    /** As {@link #lockedWithin}, for a task that may store any part. Edits by reflection are undone first. */
+    <T> T lockedAndAudited(long limitNanos, Supplier<T> task) {
+        Runnable takeLock = () -> {
+            awaitLock(limitNanos);
+            copy.exact.beforeCheckpoint();
+        };
+        return lockedWithin(limitNanos, takeLock, task);
+    }
+
     /**
      * Runs a task under the row lock, commits, and releases the locks that it has taken. Only runs the task if this
      * thread has the Java lock already, or if the object has ended.
@@ -433,7 +443,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public boolean locksForQuery(Class<?> resultType) {
-        if (!CopyRules.mayBeMutable(resultType) || Activation.isActive()) {
+        boolean isInAtomicCall = ReadLog.current() != null && !copy.durable().type().isOfRuntime();
+        if (!(isInAtomicCall || CopyRules.mayBeMutable(resultType)) || Activation.isActive()) {
             return false;
         }
         Deciders databases = Deciders.of(home.environment());

@@ -93,6 +93,20 @@ public final class PartOwners {
         return true;
     }
 
+    /** Returns the durable objects of a part's owners. */
+    public static List<Object> roots(Object part) {
+        Map<Object, Owners> known = all;
+        Owners owners = known == null ? null : known.get(part);
+        List<Object> roots = new ArrayList<>(2);
+        for (StateParts owner : owners == null ? List.<StateParts>of() : owners.list()) {
+            Object root = owner == null ? null : owner.root();
+            if (root != null) {
+                roots.add(root);
+            }
+        }
+        return roots;
+    }
+
     /** Returns the owners of a part, the newest first; none if this thread has locked one of them. */
     public static List<StateParts> unlocked(Object part) {
         Map<Object, Owners> known = all;

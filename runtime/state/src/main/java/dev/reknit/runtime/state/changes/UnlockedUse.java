@@ -58,7 +58,7 @@ public final class UnlockedUse {
         usersByPart = owner.unlockedUsers();
         callsAtStart = lock.calls();
         Thread lockingThread = lock.owner();
-        wasIdle = lockingThread == null || owner.isBackground(lockingThread);
+        wasIdle = lockingThread == null || lock.isHeldByCurrentThread() || owner.isBackground(lockingThread);
     }
 
     public StateParts owner() {

@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.InstanceLock.HolderLimit;
 import dev.reknit.runtime.state.LogScope;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
@@ -17,6 +18,7 @@ import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Nanos;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,7 +223,11 @@ public final class LockWait {
     /** Registers this thread as waiting, and throws if that closes a cycle of registered waiters alone. */
     private Waiter registerWaiter() {
         synchronized (CYCLE_SEARCH_LOCK) {
-            Waiter waiter = Waiter.begin(lock::owner, () -> "in " + site + " waits for " + name());
+            Supplier<String> doing = () -> "in " + site + " waits for " + name();
+            ReadLog reads = unit == null ? null : unit.reads();
+            Waiter waiter = reads != null && reads.givesWay()
+                    ? Waiter.givingWay(lock::owner, doing)
+                    : Waiter.begin(lock::owner, doing);
             try {
                 throwIfDeadlocked(waiter.circleOfWaiters());
                 return waiter;

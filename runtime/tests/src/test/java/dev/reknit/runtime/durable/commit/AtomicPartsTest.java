@@ -163,15 +163,15 @@ class AtomicPartsTest {
     }
 
     @Test
-    void newPartOfAnUnlockedObject_isRejected() {
-        try (World world = new World(disk)) {
-            Room room = new Room();
-            Item item = room.add();
-            assertThatThrownBy(() -> raise(item))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("Room")
-                    .hasMessageContaining("pass that object to the atomic method");
-            assertThat(room.count()).isZero();
+    void newPartOfAnUnlockedObject_isSaved() {
+        World before = new World(disk);
+        Item item = new Room().add();
+
+        raise(item);
+        before.crash(disk, 0);
+
+        try (World after = new World(disk)) {
+            assertThat(new Room().count()).isEqualTo(1);
         }
     }
 
@@ -180,10 +180,12 @@ class AtomicPartsTest {
         try (World world = new World(disk)) {
             Room room = new Room();
             Item item = room.add();
+            Room second = new Room("second");
+            second.give(item);
             AtomicInteger attempts = new AtomicInteger();
             assertThatThrownBy(() -> raise(item, attempts)).isInstanceOf(RefusedCallException.class);
             assertThat(attempts).hasValue(1);
-            assertThat(room.count()).isZero();
+            assertThat(room.count() + second.count()).isZero();
         }
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A call on another object changes an untracked part of a durable object, such as an array. An atomic call is rejected
- * unless it has locked the part's owner. Any accepted change is saved by that owner.
+ * if it has got the part before it began, and has not locked the owner. Any accepted change is saved by that owner.
  */
 class UnlockedPartsTest {
     /** The seed of a crash that loses everything that was not fsynced. */
@@ -150,19 +150,12 @@ class UnlockedPartsTest {
 
     @ParameterizedTest
     @EnumSource
-    void atomicCallWithoutTheOwnersLock_isRejectedAndRolledBack(Part part) {
-        try (World ignored = new World(disk)) {
-            Yard yard = new Yard();
-            Stock stock = new Stock("main");
-            for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> new Service(yard).unlocked(stock, part))
-                        .isInstanceOf(RefusedCallException.class)
-                        .hasMessageContaining("which belongs to yard, without locking that");
-                yard.sync();
-            }
-            assertThat(stock.total()).isZero();
-            assertThat(yard.state()).doesNotContain("1", "b", "x");
-        }
+    void atomicCallThatObtainsThePart_locksItsOwner_andIsDurable(Part part) {
+        World world = new World(disk);
+        Yard yard = settled();
+        new Service(yard).unlocked(new Stock("main"), part);
+
+        assertComesBack(world, yard);
     }
 
     @ParameterizedTest

@@ -1,0 +1,102 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.locks.LockWait;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the accesses of an atomic call to durable objects that it may not have locked. Woven code calls the
+ * <i>read barrier</i>, {@link #reading}, before it reads a field of durable state. The subclass keeps the call
+ * serializable, and any of its methods may wait for a lock, or throw the exceptions of {@link HeldLocks#lock}. An
+ * instance is confined to the thread of its call.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+public abstract class ReadLog {
+    /** Spares applications without atomic calls the lookup. Not volatile, since a thread needs only its own write. */
+    private static boolean isUsed;
+
+    /** Creates the log of a call that is about to begin. */
+    @SuppressWarnings("StaticAssignmentInConstructor")
+    protected ReadLog() {
+        if (!isUsed) {
+            isUsed = true;
+        }
+    }
+
+    /** Returns the log of this thread's atomic call; null if there is none, or if the runtime is reading the state. */
+    public static @Nullable ReadLog current() {
+        UndoLog log = isUsed ? ScopeSlot.current() : null;
+        return log == null ? null : of(log);
+    }
+
+    static @Nullable ReadLog of(UndoLog log) {
+        HeldLocks unit = log.unit();
+        return unit == null ? null : unit.reads();
+    }
+
+    /** Called before a field of an object is read. */
+    public static void reading(@Nullable Object object) {
+        ReadLog reads = current();
+        if (reads != null && object instanceof Marked marked) {
+            reads.read(marked);
+        }
+    }
+
+    /** Called when a call has obtained a value. A tracked collection has no read barriers, so it counts as read now. */
+    static void obtained(@Nullable Object value, UndoLog log) {
+        ReadLog reads = of(log);
+        if (reads != null && value instanceof TrackedCollection && value instanceof Marked collection) {
+            reads.read(collection);
+        }
+    }
+
+    /** Called before the old value of a tracked object is logged. */
+    static void writing(Object object, UndoLog log) {
+        ReadLog reads = of(log);
+        if (reads != null && object instanceof Marked marked) {
+            reads.write(marked);
+        }
+    }
+
+    /** Called when code obtains an untracked object from a holder; null stands for any object in the holder. */
+    static void exposing(Marked holder, @Nullable Object part) {
+        ReadLog reads = current();
+        if (reads != null) {
+            reads.expose(holder, part);
+        }
+    }
+
+    /** Called before the call reads an object, which may be durable or a part. */
+    protected abstract void read(Marked object);
+
+    /** Called before the call changes an object, which may be durable or a part. */
+    protected abstract void write(Marked object);
+
+    /**
+     * Called when the call obtains an untracked object from a tracked holder.
+     *
+     * @param part null if it may be any object in the holder
+     */
+    protected abstract void expose(Marked holder, @Nullable Object part);
+
+    /** Called before the call uses an unwoven object that is, or once was, a part of an unlocked durable object. */
+    protected abstract void use(Object part, Object owner);
+
+    /** Returns whether the call has read the object of a lock, and has not locked it since. */
+    protected abstract boolean hasRead(InstanceLock lock);
+
+    /** Called when the transaction has acquired a lock. Throws if the object has changed since the call has read it. */
+    protected abstract void locked(InstanceLock lock);
+
+    /** Returns whether this call fails if it is in a deadlock, so that the calls which only write never do. */
+    public abstract boolean givesWay();
+
+    /** Waits until the call or the background work that holds an object's lock has released it. */
+    protected static void awaitRelease(Object object, InstanceLock lock, Site site) {
+        if (lock.isLocked() && !lock.isHeldByCurrentThread()) {
+            new LockWait(lock, object, site).enter();
+            lock.unlock();
+        }
+    }
+}

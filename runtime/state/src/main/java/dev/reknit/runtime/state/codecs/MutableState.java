@@ -1,0 +1,147 @@
+package dev.reknit.runtime.state.codecs;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.InstanceLock;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether an object leads to state that a call can change and roll back. Values do not count, and neither do
+ * durable objects, which have their own locks. An object that cannot be inspected counts as mutable.
+ */
+public final class MutableState {
+    /** The classes of {@code List.of}, {@code Set.of} and {@code Map.of}, and the JDK's empty collections. */
+    private static final List<String> IMMUTABLE_COLLECTIONS =
+            List.of("java.util.ImmutableCollections$", "java.util.Collections$Empty", "java.util.Collections$Singleton");
+
+    /** The state fields of a class that may lead to a mutable object; empty if they cannot be listed. */
+    private static final ClassValue<Optional<List<Field>>> FIELDS = new ClassValue<>() {
+        @Override
+        protected Optional<List<Field>> computeValue(Class<?> type) {
+            try {
+                return Optional.of(fieldsOf(type));
+            } catch (LinkageError unreadable) {
+                return Optional.empty();
+            }
+        }
+    };
+
+    private MutableState() {}
+
+    /** Returns false if the declarations of a class show that its instances have no mutable state. */
+    public static boolean mayBeIn(Class<?> type) {
+        Optional<List<Field>> fields = FIELDS.get(type);
+        return fields.isEmpty() || !fields.get().isEmpty();
+    }
+
+    /** Returns whether an object has a non-final state field, or its final fields lead to a mutable object. */
+    public static boolean isIn(Object start) {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Object> toVisit = new ArrayDeque<>(List.of(start));
+        while (!toVisit.isEmpty()) {
+            List<@Nullable Object> contents = contentsIfImmutable(toVisit.remove());
+            if (contents == null) {
+                return true;
+            }
+            for (Object each : contents) {
+                if (each != null && !InstanceLock.isDurable(each) && seen.add(each)) {
+                    toVisit.add(each);
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a final field that may lead to a mutable object is null, as during a construction. */
+    public static boolean hasNullField(Object object) {
+        List<@Nullable Object> contents = contentsIfImmutable(object);
+        return contents != null && contents.contains(null);
+    }
+
+    /** Returns the objects that an object refers to, or null if the object itself may change. */
+    private static @Nullable List<@Nullable Object> contentsIfImmutable(Object object) {
+        Class<?> type = object.getClass();
+        List<@Nullable Object> contents = new ArrayList<>();
+        if (type.isArray()) {
+            return null;
+        }
+        if (object instanceof Enum<?>) {
+            return contents;
+        }
+        TypeRules.Rule rule = TypeRules.find(type);
+        if (rule == null) {
+            return valuesOfFinalFields(object);
+        }
+        if (object instanceof Optional<?> optional) {
+            contents.add(optional.orElse(null));
+        } else if (IMMUTABLE_COLLECTIONS.stream().noneMatch(type.getName()::startsWith)) {
+            return rule.kind() == CapturableTypes.Kind.SHARED || type == Object.class ? contents : null;
+        } else if (object instanceof Map<?, ?> map) {
+            contents.addAll(map.keySet());
+            contents.addAll(map.values());
+        } else if (object instanceof Collection<?> collection) {
+            contents.addAll(collection);
+        }
+        return contents;
+    }
+
+    private static @Nullable List<@Nullable Object> valuesOfFinalFields(Object object) {
+        List<Field> fields = FIELDS.get(object.getClass()).orElse(null);
+        if (fields == null || (SourceProbe.IN_NATIVE_IMAGE && ImageTypes.refusal(object.getClass()) != null)) {
+            return null;
+        }
+        List<@Nullable Object> values = new ArrayList<>();
+        try {
+            for (Field each : fields) {
+                if (!Modifier.isFinal(each.getModifiers()) || !each.trySetAccessible()) {
+                    return null;
+                }
+                values.add(each.get(object));
+            }
+            return values;
+        } catch (IllegalAccessException closed) {
+            return null;
+        }
+    }
+
+    private static List<Field> fieldsOf(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        // The fields that a container's subclass adds are not state, but those of a lambda are its captured values.
+        Class<?> each = type.isHidden() ? type : GeneratedClasses.bean(type);
+        for (; each != null && each != Object.class; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (mayLeadToState(field, type)) {
+                    fields.add(field);
+                }
+            }
+        }
+        return fields;
+    }
+
+    /** A final field does not if it refers to a constant, or to a checkpointed object, which has its own lock. */
+    private static boolean mayLeadToState(Field field, Class<?> holder) {
+        if (field.isSynthetic() || !FollowedFields.isStateOf(holder, field)) {
+            return false;
+        }
+        Class<?> type = field.getType();
+        boolean isConstant = type.isPrimitive()
+                || type.isEnum()
+                || type == String.class
+                || type.isAnnotationPresent(Checkpointed.class);
+        return !(Modifier.isFinal(field.getModifiers()) && isConstant);
+    }
+}
