@@ -340,16 +340,15 @@ final class ValueMistakes {
                             "Unlocked",
                             plain("""
                                     @Checkpointed static class Stock {
-                                        final int[] item = {0};
-                                        @Journaled void count() { item[0]++; }
+                                        final List<int[]> items = new ArrayList<>(List.of(new int[1]));
+                                        @Journaled void count() { items.get(0)[0]++; }
                                         @Journaled void open() { isOpen = true; }
                                         boolean isOpen;
-                                        int[] item() { return item; }
                                     }
                                     static final Stock STOCK = new Stock();
                                     @Atomic void count(int[] item) { item[0]++; }
-                                    void step() { STOCK.open(); count(STOCK.item()); }
-                                    Object show() { return STOCK.item[0]; }"""),
+                                    void step() { STOCK.open(); count(STOCK.items.get(0)); }
+                                    Object show() { return STOCK.items.get(0)[0]; }"""),
                             "Change it in a method of that object, or pass that object to the atomic method",
                             "2",
                             replace("(int[] item) { item[0]++; }", "(int[] item) { STOCK.count(); }"),

@@ -2,12 +2,15 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Warehouse;
 import dev.reknit.jdbc.Warehouse.Part;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.function.LongSupplier;
@@ -77,23 +80,26 @@ public class CommittedReadsTest {
     }
 
     @Test
-    void transactionsThatReadEachOthersObject_doNotDeadlock() {
+    void transactionsThatReadEachOthersObject_doNotBothCommit() {
         Warehouse south = one.warehouse("south");
         Phaser together = new Phaser(2);
-        List<CompletableFuture<Long>> seen = Stream.of(List.of(here, south), List.of(south, here))
-                .map(pair -> one.start(() -> {
-                    long[] count = new long[1];
-                    pair.get(0).atomically(() -> {
-                        increment(pair.get(0));
-                        together.arriveAndAwaitAdvance();
-                        count[0] = pair.get(1).count();
-                        together.arriveAndAwaitAdvance();
-                    });
-                    return count[0];
-                }))
+
+        List<CompletableFuture<Throwable>> failures = Stream.of(List.of(here, south), List.of(south, here))
+                .map(pair -> one.start(() -> failureOfSkew(pair.get(0), pair.get(1), together)))
                 .toList();
 
-        assertThat(seen.stream().map(CompletableFuture::join)).containsExactly(0L, 0L);
+        assertThat(failures.stream().map(CompletableFuture::join).filter(Objects::nonNull))
+                .isNotEmpty()
+                .hasOnlyElementsOfType(CheckpointDeadlockException.class);
+    }
+
+    private Throwable failureOfSkew(Warehouse changed, Warehouse read, Phaser together) {
+        Runnable body = () -> {
+            increment(changed);
+            together.arriveAndAwaitAdvance();
+            assertThat(read.count()).isZero();
+        };
+        return catchThrowable(() -> changed.atomically(body));
     }
 
     /** Each transaction adds 2, or adds 1 and rolls back, so a committed count is even. */

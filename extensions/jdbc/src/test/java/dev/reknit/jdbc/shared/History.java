@@ -57,7 +57,8 @@ final class History {
         }
         Set<Integer> unordered = withoutSerialOrder(successors);
         if (!unordered.isEmpty()) {
-            found.add(unordered.size() + " calls are on or behind a cycle, from call " + unordered.iterator().next());
+            found.add(unordered.size() + " calls are on or behind a cycle, from call "
+                    + unordered.iterator().next());
         }
         return found;
     }

@@ -102,7 +102,10 @@ class ReflectiveEditsTest extends TwoBookingNodes {
         start(Kind.WOVEN, 500);
         long small = bytesOfAPayment();
         here.saveAll(
-                IntStream.range(0, 5_000).mapToObj(any -> here.create(Kind.WOVEN)).toList(), () -> {});
+                IntStream.range(0, 5_000)
+                        .mapToObj(any -> here.create(Kind.WOVEN))
+                        .toList(),
+                () -> {});
 
         assertThat(bytesOfAPayment()).isLessThan(small + 10_000);
     }

@@ -166,9 +166,10 @@ class SerializabilityTest {
 
         private void audit(boolean usesHeldParts) {
             long[] total = {0};
-            commit(usesHeldParts, () -> total[0] = IntStream.range(0, REGISTERS)
-                    .mapToLong(this::read)
-                    .sum());
+            commit(
+                    usesHeldParts,
+                    () -> total[0] =
+                            IntStream.range(0, REGISTERS).mapToLong(this::read).sum());
             totals.add(total[0]);
         }
 
@@ -198,12 +199,11 @@ class SerializabilityTest {
 
         private long read(int register) {
             Registers object = objects.get(register % OBJECTS);
-            Value value =
-                    switch (register / OBJECTS) {
-                        case 0 -> object.value();
-                        case 1 -> (held.isEmpty() ? object.part() : held.get(register % OBJECTS)).value();
-                        default -> object.array()[0];
-                    };
+            Value value = switch (register / OBJECTS) {
+                case 0 -> object.value();
+                case 1 -> (held.isEmpty() ? object.part() : held.get(register % OBJECTS)).value();
+                default -> object.array()[0];
+            };
             running.read().add(new Version(register, value.writer()));
             Thread.yield();
             return value.amount();
@@ -213,12 +213,11 @@ class SerializabilityTest {
         private void write(int register, long amount) {
             Registers object = objects.get(register % OBJECTS);
             Value next = new Value(running.number(), amount);
-            Value before =
-                    switch (register / OBJECTS) {
-                        case 0 -> object.replace(next);
-                        case 1 -> object.part().replace(next);
-                        default -> ((BiFunction<Value[], Value, Value>) service).apply(object.array(), next);
-                    };
+            Value before = switch (register / OBJECTS) {
+                case 0 -> object.replace(next);
+                case 1 -> object.part().replace(next);
+                default -> ((BiFunction<Value[], Value, Value>) service).apply(object.array(), next);
+            };
             running.overwritten().add(new Version(register, before.writer()));
             Thread.yield();
         }

@@ -16,6 +16,7 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.RestorePoint;
 import dev.reknit.runtime.durable.RestorePoints;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -336,7 +337,8 @@ public class SharedObjectsTest {
         Runnable call = () -> here.atomically(() -> {
             here.add(2);
             one.wire.cutAt(one.wire.messages() + 1, false);
-            assertThat(bob.size()).isZero(); // On the connection of the call, which breaks.
+            // On the connection of the call, which breaks. Paused, the getter locks no row, which would reconnect.
+            assertThat(UndoLog.readPaused(bob::size)).isZero();
             if (isOvertaken) {
                 other.start(() -> other.get("ann").add(4)).join();
             }

@@ -200,19 +200,16 @@ class UnwovenElementsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void elementThatTwoObjectsHold_changesOnlyInOne(boolean isLoaded) {
+    void elementOfAnotherObject_isRejected(boolean isLoaded) {
         Notebook second = notebook(one, "bob");
         (isLoaded ? there : here).add(LIST, new Note(1, new History()));
         Note note = here.first();
-        second.add(LIST, note);
 
+        assertThatThrownBy(() -> second.add(LIST, note)).hasMessageContaining("belongs to both");
         there.edit(LIST, there.first());
 
         assertThat(here.first()).hasToString("1:1 [0]");
-        assertThat(second.first()).hasToString("1:0 []");
-        second.edit(LIST, note);
-        assertThat(notebook(other, "bob").first()).hasToString("1:1 [0]");
-        assertThat(there.first()).hasToString("1:1 [0]");
+        assertThat(second.notes(LIST)).isEmpty();
     }
 
     @Test

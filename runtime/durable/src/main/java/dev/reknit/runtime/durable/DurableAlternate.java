@@ -38,7 +38,8 @@ final class DurableAlternate implements StandInScope {
             MethodHandles.Lookup lookup, Method method, Invoker alternate, Site site, boolean locks) {
         AtomicGate gate = AtomicGate.ofAlternate(lookup, method.getName(), GuardedMethod.descriptor(method), site);
         return (self, arguments) -> {
-            AtomicGate.AtomicCall call = locks ? openLocked(gate, site, self, arguments) : gate.openUnlocked(self, arguments);
+            AtomicGate.AtomicCall call =
+                    locks ? openLocked(gate, site, self, arguments) : gate.openUnlocked(self, arguments);
             Object result;
             try {
                 result = alternate.invoke(self, arguments);

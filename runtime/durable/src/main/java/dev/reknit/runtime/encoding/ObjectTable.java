@@ -300,7 +300,11 @@ public final class ObjectTable extends Numbers {
     public long findOrAdd(Object object) {
         long number = number(object);
         // In a shared store, a part may return to a former owner, which still has its number.
-        if (gathersReferred && number != 0 && reloaded != null && object instanceof Marked part && Keeper.isShared(part)) {
+        if (gathersReferred
+                && number != 0
+                && reloaded != null
+                && object instanceof Marked part
+                && Keeper.isShared(part)) {
             addForeign(part);
         }
         return isSavedNumber(number) ? noteReferred(number) : -markSaved(object, number);

@@ -206,7 +206,12 @@ public final class ReadSet extends ReadLog {
      */
     private @Nullable Object rootIfIsolated(ObjectContext object) {
         Object root = object.object();
-        return root == null || exempt.contains(root) || object.hasReplicas() || object.type().isOfRuntime() ? null : root;
+        return root == null
+                        || exempt.contains(root)
+                        || object.hasReplicas()
+                        || object.type().isOfRuntime()
+                ? null
+                : root;
     }
 
     private void beginReading() {

@@ -183,7 +183,8 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
                 return false;
             }
             if (object().isMovable()) {
-                Takeovers.refuseShared(label.length > 0 ? Objects.requireNonNull(currentCall).method() : "A call", unsaved());
+                Takeovers.refuseShared(
+                        label.length > 0 ? Objects.requireNonNull(currentCall).method() : "A call", unsaved());
             }
             if (savesReferred) {
                 referred().save(/* inOrder= */ true);

@@ -115,7 +115,8 @@ public final class KeyedObjects {
     /** Returns whether an object is stored, or another transaction of this process may be about to store it. */
     private boolean isCreatedByAnotherCall(Object key) {
         ObjectCache.Entry entry = entries.get(key);
-        InstanceLock lock = entry == null ? null : InstanceLock.of(entry.cached().object());
+        InstanceLock lock =
+                entry == null ? null : InstanceLock.of(entry.cached().object());
         return (lock != null && lock.isHeldByUnit() && !lock.isHeldByCurrentThread())
                 || durables.home(type).exists(type, identity(key));
     }

@@ -144,9 +144,13 @@ final class ExactParts {
         ForeignChanges changes = copy.foreignChanges();
         Set<Object> edits = changes.compareAll();
         Marked result = lastResult;
+        boolean isBeforeCheckpoint = auditsAll;
         lastResult = null;
-        if (auditsAll || state().isAlwaysAudited()) {
-            auditsAll = false;
+        auditsAll = false;
+        if (copy.image().isDiscarded()) {
+            return edits; // A failed call may have left changes, which are no edits. The reload overwrites both kinds.
+        }
+        if (isBeforeCheckpoint || state().isAlwaysAudited()) {
             isLarge = !changes.audit(copy.self, Long.MAX_VALUE);
         } else if (!isLarge) {
             isLarge = !changes.audit(copy.self, MAX_AUDIT_WORK);

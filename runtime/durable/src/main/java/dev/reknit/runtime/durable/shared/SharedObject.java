@@ -443,7 +443,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public boolean locksForQuery(Class<?> resultType) {
-        boolean isInAtomicCall = ReadLog.current() != null && !copy.durable().type().isOfRuntime();
+        boolean isInAtomicCall =
+                ReadLog.current() != null && !copy.durable().type().isOfRuntime();
         if (!(isInAtomicCall || CopyRules.mayBeMutable(resultType)) || Activation.isActive()) {
             return false;
         }

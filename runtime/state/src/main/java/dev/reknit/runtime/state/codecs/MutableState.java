@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MutableState {
     /** The classes of {@code List.of}, {@code Set.of} and {@code Map.of}, and the JDK's empty collections. */
-    private static final List<String> IMMUTABLE_COLLECTIONS =
-            List.of("java.util.ImmutableCollections$", "java.util.Collections$Empty", "java.util.Collections$Singleton");
+    private static final List<String> IMMUTABLE_COLLECTIONS = List.of(
+            "java.util.ImmutableCollections$", "java.util.Collections$Empty", "java.util.Collections$Singleton");
 
     /** The state fields of a class that may lead to a mutable object; empty if they cannot be listed. */
     private static final ClassValue<Optional<List<Field>>> FIELDS = new ClassValue<>() {
