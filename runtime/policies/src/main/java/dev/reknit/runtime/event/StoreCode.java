@@ -57,27 +57,13 @@ public enum StoreCode implements Condition {
             "SQL statement committed rows without their objects",
             "method",
             "call Connection.commit() instead; a rollback or crash now leaves the rows without the objects"),
-    CHANGE_SURVIVED_ROLLBACK(
-            WARN,
-            "transaction was rolled back, but a call in it had committed by itself",
-            "object property",
-            "set the property to on, or make the method @Atomic"),
-    JOIN_WITHOUT_DATA_SOURCE(
-            INFO,
-            "call cannot join transactions, because there is no AtomicDataSource",
-            "method property",
-            "if you use transactions, wrap the pool with AtomicDataSource.of; in Spring Boot, set reknit.jdbc.atomic = true"),
     DATABASE_UNAVAILABLE(ERROR, "database unavailable, calls are rejected", "reason", ""),
     DATABASE_AVAILABLE(INFO, "database available again, store resumed", "", ""),
     DATABASE_WRITES_LOST(ERROR, "database has lost acknowledged writes, store stopped", "", ""),
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
-    SHARED_CHANGE_OVERWRITTEN(ERROR, "saving an edit erases a foreign change", "object", "use shared = exact"),
     SHARED_EDIT_DISCARDED(ERROR, "part changed without a lock, edit discarded", "object part", "edit it in a call"),
-    SHARED_EDIT_NOT_ROLLED_BACK(ERROR, "edit outside of calls survives a rollback", "object", "use shared = exact"),
-    SHARED_EDIT_OUTSIDE_CALL(
-            WARN, "edit outside of calls can be lost, or survive a rollback", "object part", "use shared = exact"),
     SHARED_FIELD_NOT_RESET(
             WARN,
             "transient field keeps its contents after a change of another process",
