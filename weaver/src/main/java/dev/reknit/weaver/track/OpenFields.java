@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
