@@ -56,7 +56,8 @@ record StepRows(@Nullable KeyProvider keys, @Nullable String fixedKeyId) {
     record Sealed(String keyId, byte[] bytes) {}
 
     /** Returns the parameters {@code first}, followed by those of {@link #INSERT}. */
-    Object[] parameters(StoredRun run, StoredRecord record, Object... first) {
+    Object[] parameters(StoredRun run, StoredRecord given, Object... first) {
+        StoredRecord record = given.toShared();
         Sealed payload = seal(run.name(), run.id(), record.index(), record.payload());
         List<Object> all = new ArrayList<>(Arrays.asList(first));
         Collections.addAll(all, record.index(), record.position(), record.kind().name(), record.name());
@@ -82,7 +83,7 @@ record StepRows(@Nullable KeyProvider keys, @Nullable String fixedKeyId) {
     StoredRecord record(ResultSet row, int first, StoredRun run, boolean needsKeys) throws SQLException {
         Sealed payload = new Sealed(row.getString(first + 7), row.getBytes(first + 8));
         boolean reads = needsKeys || payload.keyId.isEmpty() || hasKey(payload.keyId);
-        return new StoredRecord(
+        StoredRecord stored = new StoredRecord(
                 row.getInt(first),
                 row.getInt(first + 1),
                 StoredRecord.Kind.valueOf(row.getString(first + 2)),
@@ -91,6 +92,7 @@ record StepRows(@Nullable KeyProvider keys, @Nullable String fixedKeyId) {
                 row.getInt(first + 5),
                 row.getString(first + 6),
                 reads ? open(run.name(), run.id(), row.getInt(first), payload) : new byte[0]);
+        return stored.fromShared();
     }
 
     private boolean hasKey(String id) {

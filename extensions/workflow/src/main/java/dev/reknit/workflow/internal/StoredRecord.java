@@ -17,7 +17,13 @@ import java.io.IOException;
  */
 public record StoredRecord(
         int index, int position, Kind kind, String name, long time, int attempt, String error, byte[] payload) {
-    /** The kinds of record. Stores save the name. */
+    /** Begins the name of a record in its {@linkplain #toShared shared form}. The kind and the own name follow. */
+    private static final String NEWER = "newer record ";
+
+    /**
+     * The kinds of record. Stores save the name. Add a kind at the end, since 0.1.0-M11 knows only those up to {@link
+     * #RETRY}; see {@link StoredRecord#toShared}.
+     */
     public enum Kind {
         /** The arguments of the run. */
         START,
@@ -58,6 +64,31 @@ public record StoredRecord(
         PATCH,
         /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
         RETRY
+    }
+
+    /**
+     * Returns the form in which a shared store saves this record. A record that 0.1.0-M11 does not understand gets the
+     * kind {@link Kind#PATCH}. A process that does not know a patch stops its replay there, and hands the run over.
+     */
+    public StoredRecord toShared() {
+        return kind.compareTo(Kind.RETRY) > 0 ? as(Kind.PATCH, NEWER + kind + " " + name) : this;
+    }
+
+    /** Reverses {@link #toShared}. A kind of a later release stays a patch, so this process hands its run over too. */
+    public StoredRecord fromShared() {
+        if (kind == Kind.PATCH && name.startsWith(NEWER)) {
+            for (Kind each : Kind.values()) {
+                String prefix = NEWER + each + " ";
+                if (name.startsWith(prefix)) {
+                    return as(each, name.substring(prefix.length()));
+                }
+            }
+        }
+        return this;
+    }
+
+    private StoredRecord as(Kind otherKind, String otherName) {
+        return new StoredRecord(index, position, otherKind, otherName, time, attempt, error, payload);
     }
 
     /** Gives the subpackages access to package-private classes that cannot move, because records contain their names. */
