@@ -32,6 +32,8 @@ module dev.reknit.policies {
     exports dev.reknit.runtime.client to
             dev.reknit.springboot,
             dev.reknit.weaver;
+    exports dev.reknit.runtime.repeat to
+            dev.reknit.workflow;
     exports dev.reknit.runtime.internal to
             dev.reknit.aspectj,
             dev.reknit.backup,

@@ -12,6 +12,8 @@ module dev.reknit.state {
     exports dev.reknit.runtime.state.collections;
     exports dev.reknit.runtime.state.marked.bytebuddy;
     exports dev.reknit.runtime.state.tracked.bytebuddy;
+    exports dev.reknit.runtime.state.codecs to
+            dev.reknit.workflow;
     exports dev.reknit.runtime.state.keys to
             dev.reknit.durable;
     exports dev.reknit.runtime.state.fields to

@@ -20,6 +20,7 @@ import java.lang.annotation.Target;
  * {@link Classify#connectsOnce()}, and a failure that shows that its single request was not executed.
  *
  * <p>Once such a call has started, the calls around it are not repeated either, unless they are declared idempotent.
+ * That includes a {@link Step} after a crash.
  * On a type, that holds for all its methods, except private ones and {@code equals}, {@code hashCode} and
  * {@code toString}.
  *

@@ -25,10 +25,11 @@ public @interface Workflow {
     int version() default 1;
 
     /**
-     * The exceptions that fail a run and compensate its steps, with their subclasses, such as
-     * {@code failOn = Declined.class}. Any other exception that ends the body blocks the run until it is fixed. By
-     * default, only a fixed list of programming errors blocks it. A call that Reknit has rejected always does, also as
-     * a cause. Only the rejection of a key that is in use may be wrapped in an exception that fails the run.
+     * The exceptions that fail a run and compensate its steps, with their subclasses, such as {@code failOn =
+     * Declined.class}. Any other exception that ends the body blocks the run until it is fixed. A workflow with undo
+     * methods must set this attribute. While it is empty, a run that has nothing to compensate fails with any exception
+     * but the typical programming errors. A call that Reknit has rejected always blocks the run, also as a cause. Only
+     * the rejection of a key that is in use may be wrapped in an exception that fails the run.
      */
     Class<? extends Exception>[] failOn() default {};
 

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 public class Checkout {
     private volatile boolean broken = true;
 
-    @Workflow
+    @Workflow(failOn = IllegalStateException.class)
     String place(@Key String order, boolean reserves, boolean sleeps) {
         if (reserves) {
             reserve();
@@ -32,7 +32,7 @@ public class Checkout {
     @Step(undo = "release")
     void reserve() {}
 
-    void release() {
+    void release(boolean returned) {
         failIfBroken();
     }
 

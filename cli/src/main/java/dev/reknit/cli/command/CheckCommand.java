@@ -20,10 +20,13 @@ import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.Json;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -118,7 +121,7 @@ public final class CheckCommand implements Callable<Integer> {
         Thread.currentThread().setContextClassLoader(build); // Codecs are found through it.
         try (Environment.Binding ignored = environment.bind();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
-            check(new RecoveryCheck(build.durable(), build::durable, storeName(), report), report, scratch, progress);
+            check(build, report, scratch, progress);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
@@ -131,8 +134,9 @@ public final class CheckCommand implements Callable<Integer> {
                 : url.length > 1 && url[0].startsWith("jdbc:") ? url[1].split("/", -1)[0] : Stores.DEFAULT;
     }
 
-    private void check(RecoveryCheck check, CheckReport report, Path scratch, WorkProgress progress)
+    private void check(ApplicationClasses build, CheckReport report, Path scratch, WorkProgress progress)
             throws IOException {
+        RecoveryCheck check = new RecoveryCheck(build.durable(), build::durable, storeName(), report);
         KeyProvider keys = RepositoryArguments.orNone(arguments.keys());
         StorePlace place = arguments.place();
         BackupTarget repository = RepositoryArguments.at(place);
@@ -151,14 +155,22 @@ public final class CheckCommand implements Callable<Integer> {
                     counted.run();
                 });
             }
-            if (place.hasSharedRuns(keys)) {
-                report.add(RecoveryCheck.uncheckedRuns());
+            try (RunStore runs = place.sharedRuns(keys)) {
+                if (runs != null) {
+                    report.add(RecoveryCheck.uncheckedRuns());
+                    new RunsCheck(build, report).check(new Operations(runs));
+                }
             }
             return;
         }
         try (Folder folder = place.snapshot()) {
             arguments.warnOfCluster(place);
             check.check(progress.of(folder), keys);
+        }
+        if (report.contains(RecoveryCheck.uncheckedRuns())) {
+            try (StoreView view = StoreArguments.view(place.pin(), keys)) {
+                new RunsCheck(build, report).check(view, place);
+            }
         }
     }
 

@@ -127,7 +127,7 @@ class WorkflowsTest {
         @Autowired
         private ObjectProvider<Teller> proxy;
 
-        @Workflow(name = "pay")
+        @Workflow(name = "pay", failOn = IllegalStateException.class)
         void pay(@Key String way, Ending ending) {
             Teller teller = way.contains("proxy") ? proxy.getObject() : this;
             throw new IllegalStateException(way.contains("atomic") ? teller.debitOnce(ending) : teller.debit(ending));
@@ -154,7 +154,7 @@ class WorkflowsTest {
         }
 
         @Transactional
-        void refund(Ending ending) {
+        void refund(Ending ending, boolean returned) {
             assertThat(TransactionSynchronizationManager.isActualTransactionActive())
                     .isTrue();
         }

@@ -163,7 +163,7 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
                 throw new IllegalArgumentException("no address");
             }
         };
-        assertThatThrownBy(this::run).hasMessage("no address");
+        assertThatThrownBy(this::saga).hasMessage("no address");
         assertThat(script.calls).containsExactly("act", "revert unknown");
     }
 
@@ -376,7 +376,7 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
             Workflows.sleep(HOUR);
             throw new IOException("cancelled party");
         };
-        WorkflowRun run = start(this::run);
+        WorkflowRun run = start(this::saga);
         Set<String> keys = Set.copyOf(script.keys);
         Collections.rotate(order, 1);
 

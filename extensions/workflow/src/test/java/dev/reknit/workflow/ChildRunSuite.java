@@ -107,12 +107,13 @@ public abstract class ChildRunSuite extends FamilyFixture {
 
     @Test
     public void failureOfAChild_failsItsParent_whichCancelsTheOthers() {
-        WorkflowRun run = startBody(() -> {
+        script.code = () -> {
             var done = Workflows.startChild(() -> family.quote("done", 0));
             Workflows.startChild(() -> family.quote("slow", 5));
             done.await();
             return Workflows.startChild(() -> family.keyed("c")).await();
-        });
+        };
+        WorkflowRun run = start(this::saga);
         Workflows.send("keyed", "c", "number", -1);
         assertThatThrownBy(() -> run.await(HOUR)).isInstanceOf(SoldOut.class);
         settle();

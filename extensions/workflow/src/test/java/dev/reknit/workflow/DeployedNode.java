@@ -54,7 +54,10 @@ public final class DeployedNode {
         System.out.println(WorkflowNode.MARK + "outcome " + key + " done");
     }
 
-    @Workflow(name = "order", keep = "365d")
+    @Workflow(
+            name = "order",
+            keep = "365d",
+            failOn = {})
     void order(@Key String key) {
         act(key, "reserve");
         if (code == Code.UNGUARDED || (code != Code.OLD && Workflows.patched("screening", code == Code.PATCHED))) {

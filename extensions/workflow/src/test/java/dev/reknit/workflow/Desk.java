@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,7 +44,7 @@ final class Desk {
         return Instant.now();
     }
 
-    @Workflow(name = "approve")
+    @Workflow(name = "approve", failOn = NoSuchElementException.class)
     String approve(@Key String key) {
         reserve(key);
         return Workflows.receive("approval", Approval.class, HOUR).orElseThrow().by();
@@ -101,7 +102,7 @@ final class Desk {
         calls.add("reserve " + key);
     }
 
-    void release(String key) {
+    void release(String key, boolean returned) {
         calls.add("release " + key);
     }
 

@@ -169,10 +169,13 @@ public abstract class FailureSuite extends VirtualTimeFixture {
     }
 
     @Test
-    public void undeclaredWorkflow_stillFailsByAnExceptionOutsideTheList() {
+    public void undeclaredWorkflow_failsOnlyIfItHasNothingToUndo() {
         script.code = () -> script.pay("a") + DayOfWeek.valueOf("Monday");
-        assertThat(start(this::run).state()).isEqualTo(RunState.FAILED);
-        assertThat(script.calls).containsExactly("pay a", "refund paid a");
+        assertThat(start(this::run).state()).isEqualTo(RunState.BLOCKED);
+        assertThat(script.calls).containsExactly("pay a");
+
+        script.code = () -> Script.twice(1) + "" + DayOfWeek.valueOf("Monday");
+        assertThat(start(() -> script.run("other", 1)).state()).isEqualTo(RunState.FAILED);
     }
 
     @Test

@@ -158,7 +158,7 @@ final class Family {
         }
     }
 
-    void release(String what) {
+    void release(String what, boolean returned) {
         log("release " + what);
     }
 

@@ -87,8 +87,8 @@ class FolderWorkflowTest extends WorkflowSuite {
         script.code = () -> {
             throw new IllegalStateException(other.pay("a"));
         };
-        crash(3, true, this::run);
-        assertThatThrownBy(this::run).hasMessage("paid a");
+        crash(3, true, this::saga);
+        assertThatThrownBy(this::saga).hasMessage("paid a");
         assertThat(other.calls).containsExactly("pay a", "voucher", "refund paid a");
     }
 

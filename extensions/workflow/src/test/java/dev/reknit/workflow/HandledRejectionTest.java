@@ -43,7 +43,7 @@ class HandledRejectionTest extends VirtualTimeFixture {
             claim();
         }
 
-        @Workflow
+        @Workflow(failOn = {})
         void buyWithoutFailOn() {
             script.pay("bob");
             claim();
@@ -80,8 +80,8 @@ class HandledRejectionTest extends VirtualTimeFixture {
 
     @Test
     void keyInUse_asTheCauseOfTheApplicationsException_failsTheRunAndRefunds() {
-        assertThat(buyBothWays()).containsOnly(RunState.FAILED);
-        assertThat(script.calls).containsExactly("pay bob", "refund paid bob", "pay bob", "refund paid bob");
+        assertThat(buyBothWays()).containsExactly(RunState.FAILED, RunState.BLOCKED);
+        assertThat(script.calls).containsExactly("pay bob", "refund paid bob", "pay bob");
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 class Ledger {
     private long cents;
 
-    @Workflow
+    @Workflow(failOn = {})
     long depositTwice(@Key String key, long amount) {
         deposit(amount);
         return deposit(amount);

@@ -58,7 +58,7 @@ class MockedStepsTest {
             return cents + items.length;
         }
 
-        private void release(double amount, String order, long cents, int... items) {
+        private void release(double amount, String order, long cents, int[] items, boolean returned) {
             charges = 1 / charges;
         }
 
@@ -104,7 +104,7 @@ class MockedStepsTest {
             return bank.ship(payment) + "/" + reserved;
         }
 
-        @Workflow
+        @Workflow(failOn = {})
         String indirect(@Key String order) {
             String payment = Checkout.pay(bank, order);
             List.of("ann", "bob").forEach(mailer::mail);
@@ -112,14 +112,14 @@ class MockedStepsTest {
             return payment;
         }
 
-        @Workflow
+        @Workflow(failOn = {})
         String nested(@Key String order) {
             String payment = charge(order);
             Workflows.sleep(DAY);
             return payment;
         }
 
-        @Workflow
+        @Workflow(failOn = {})
         List<String> collect(@Key String order) {
             Payments payments = bank;
             List<String> items = bank.items();
@@ -128,7 +128,7 @@ class MockedStepsTest {
             return items;
         }
 
-        @Workflow
+        @Workflow(failOn = {})
         String repeat(@Key String order, String earlier) {
             String payment = bank.charge(order);
             Workflows.sleep(DAY);

@@ -60,7 +60,7 @@ final class Office {
         Workflows.send("fan-out", parent, "hours", hours, Workflows.stepKey());
     }
 
-    @Workflow(name = "trip")
+    @Workflow(name = "trip", failOn = IOException.class)
     void trip(@Key String id) throws IOException {
         book("hotel");
         book("car");
@@ -72,7 +72,7 @@ final class Office {
         calls.add("book " + item);
     }
 
-    void unbook(String item) {
+    void unbook(String item, boolean returned) {
         calls.add("unbook " + item);
     }
 

@@ -90,10 +90,9 @@ public abstract class OperationSuite extends DeskFixture {
         script.inUndo = () -> {
             throw new IllegalStateException("bank is closed");
         };
-        assertThatThrownBy(this::run).hasMessageContaining("blocked");
-        assertThat(find("script", "k").reason())
-                .endsWith("has failed (java.lang.IllegalStateException): bank is closed");
-        assertThat(store.find("script", "k").reason()).doesNotContain("bank");
+        assertThatThrownBy(this::saga).hasMessageContaining("blocked");
+        assertThat(find("saga", "k").reason()).endsWith("has failed (java.lang.IllegalStateException): bank is closed");
+        assertThat(store.find("saga", "k").reason()).doesNotContain("bank");
     }
 
     @Test

@@ -22,7 +22,7 @@ class OverridesTest extends FolderFixture {
     abstract static class Checkout<T> {
         final List<String> calls = new ArrayList<>();
 
-        @Workflow(name = "checkout")
+        @Workflow(name = "checkout", failOn = IllegalStateException.class)
         T place(@Key T order) {
             return pay(order);
         }
@@ -38,7 +38,7 @@ class OverridesTest extends FolderFixture {
 
     static final class Cash extends Checkout<String> {
         @Override
-        @Workflow(name = "checkout")
+        @Workflow(name = "checkout", failOn = IllegalStateException.class)
         String place(@Key String order) {
             throw new IllegalStateException(super.place(order));
         }

@@ -51,7 +51,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
 
         @Workflow(name = "delegate")
         void delegate(@Key String key) {
-            Workflows.startChild(() -> script.run(key, 1)).await();
+            Workflows.startChild(() -> script.saga(key, 1)).await();
         }
 
         @Step
@@ -75,7 +75,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
             script.act(step);
             throw new IOException("declined");
         };
-        WorkflowRun run = start(() -> script.run(key, 1));
+        WorkflowRun run = start(() -> script.saga(key, 1));
         assertThat(run.state()).isEqualTo(RunState.BLOCKED);
         return run;
     }
@@ -130,7 +130,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
             throw new IOException("declined");
         };
         WorkflowRun parent = start(() -> flows.delegate("k"));
-        WorkflowRun child = find("script", "k");
+        WorkflowRun child = find("saga", "k");
         child.complete("refund", null);
         settle();
         child.complete("refund", null);
@@ -148,7 +148,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
                 script.pay("fee");
             }
         };
-        WorkflowRun run = start(this::run);
+        WorkflowRun run = start(this::saga);
         assertThatThrownBy(() -> run.complete("act", 1)).hasMessageContaining("forceComplete");
         run.forceComplete("act", 1);
         assertThat(run.await(PATIENCE)).isEqualTo(1);
@@ -167,12 +167,12 @@ public abstract class RepairSuite extends VirtualTimeFixture {
     public void runningOrFinishedStep_isNotCompleted() {
         script.code = () -> {
             script.act(() -> {
-                assertThatThrownBy(() -> find("script", "k").complete("act", 1)).hasMessageContaining("is running");
+                assertThatThrownBy(() -> find("saga", "k").complete("act", 1)).hasMessageContaining("is running");
                 return 2;
             });
             return bug();
         };
-        WorkflowRun run = start(this::run);
+        WorkflowRun run = start(this::saga);
         assertThatThrownBy(() -> run.forceComplete("act", 1)).hasMessageContaining("no step to complete");
     }
 
@@ -180,13 +180,13 @@ public abstract class RepairSuite extends VirtualTimeFixture {
     public void stepThatCrashesItsProcesses_isCompleted() {
         script.code = () -> script.pay("a");
         restart();
-        Workflows.start(this::run);
+        Workflows.start(this::saga);
         for (int i = 0; i < 5; i++) {
-            assertThat(store.claim("script", "k")).isNotNull();
+            assertThat(store.claim("saga", "k")).isNotNull();
             restart();
         }
         redeploy();
-        WorkflowRun run = find("script", "k");
+        WorkflowRun run = find("saga", "k");
         run.complete("pay", "by hand");
         assertThat(run.await(PATIENCE)).isEqualTo("by hand");
         assertThat(script.calls).isEmpty();
@@ -232,7 +232,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
             boolean done = race(
                     point,
                     run::retry,
-                    operator -> operator.complete("script", key, "act", Values.PLAIN.encode("given"), false));
+                    operator -> operator.complete("saga", key, "act", Values.PLAIN.encode("given"), false));
             assertThat(script.calls)
                     .isEqualTo(done ? List.of("act", "revert given") : List.of("act", "act", "revert own"));
             return done;

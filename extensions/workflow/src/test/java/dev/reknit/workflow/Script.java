@@ -29,7 +29,21 @@ class Script {
         return code.call();
     }
 
-    @Workflow(name = "nap")
+    @Workflow(
+            name = "saga",
+            failOn = {
+                IOException.class,
+                IllegalStateException.class,
+                IllegalArgumentException.class,
+                Family.SoldOut.class
+            })
+    Object saga(@Key String key, long amount) throws Exception {
+        return code.call();
+    }
+
+    @Workflow(
+            name = "nap",
+            failOn = {})
     String nap(@Key String key) {
         pay("before");
         Workflows.sleep(Duration.ofHours(1));
@@ -73,7 +87,9 @@ class Script {
         return "sorry";
     }
 
-    @Workflow(name = "inputs")
+    @Workflow(
+            name = "inputs",
+            failOn = {})
     String inputs(@Key String key) {
         return pay(UUID.randomUUID() + " " + Math.random() + " " + System.nanoTime()) + twice(secret());
     }

@@ -79,6 +79,10 @@ public abstract class StoreFixture {
         return script.run("k", 1);
     }
 
+    final Object saga() throws Exception {
+        return script.saga("k", 1);
+    }
+
     final void retry(String name) {
         assertThat(store.reset(store.find(name, "k"), RunState.WAITING, 0, "retry", Integer.MAX_VALUE))
                 .isTrue();

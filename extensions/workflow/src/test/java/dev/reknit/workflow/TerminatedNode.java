@@ -23,7 +23,7 @@ final class TerminatedNode {
         System.in.readAllBytes();
     }
 
-    @Workflow(name = "order")
+    @Workflow(name = "order", failOn = RuntimeException.class)
     int order(@Key String key) {
         work(key);
         return Script.twice(1);
@@ -40,7 +40,7 @@ final class TerminatedNode {
         Workflows.start(() -> order("late"));
     }
 
-    void revert(String key) {
+    void revert(String key, boolean returned) {
         System.out.println("reverted " + key);
     }
 }

@@ -108,7 +108,7 @@ public final class WorkflowNode {
     }
 
     /** An order above 100 cents fails at its last step, and is compensated. */
-    @Workflow(name = "order")
+    @Workflow(name = "order", failOn = IllegalStateException.class)
     String order(@Key String key, long cents) {
         try {
             reach(key, "body");
@@ -123,7 +123,9 @@ public final class WorkflowNode {
     }
 
     /** Books two messages, and returns them with a third if there is one. */
-    @Workflow(name = "collect")
+    @Workflow(
+            name = "collect",
+            failOn = {})
     String collect(@Key String key) {
         long first = Workflows.receive("cents", long.class, Duration.ofDays(1)).orElseThrow();
         reserve(key, first);
@@ -178,7 +180,7 @@ public final class WorkflowNode {
         return Workflows.stepKey();
     }
 
-    void refund(String key) {
+    void refund(String key, boolean returned) {
         print("refund", key, Workflows.stepKey());
     }
 

@@ -84,9 +84,9 @@ public abstract class WorkflowSuite extends StoreFixture {
         for (int point = 0; point < 18; point++) {
             String key = "k" + point;
             script.calls.clear();
-            crash(point / 2, point % 2 == 1, () -> script.run(key, 1));
+            crash(point / 2, point % 2 == 1, () -> script.saga(key, 1));
 
-            assertThatThrownBy(() -> script.run(key, 1))
+            assertThatThrownBy(() -> script.saga(key, 1))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("sold out");
             assertThat(script.calls.stream().distinct())
@@ -372,12 +372,10 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void plainClassIsRecorded_andChangedArgumentIsReported() throws Exception {
+    public void plainClass_isRecorded() throws Exception {
         script.code = () -> script.pack(new ArrayList<>(List.of("tea"))).get(0).articles;
         crash(1, true, this::run);
         assertThat(run()).isEqualTo(List.of("tea"));
-        script.run("other", 1);
-        assertThat(events.withCode(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED)).hasSize(1);
     }
 
     @Test

@@ -516,7 +516,8 @@ public final class Classification {
         };
     }
 
-    boolean isDeclaredIdempotent() {
+    /** Returns whether the method is declared as {@code @Idempotent}. */
+    public boolean isDeclaredIdempotent() {
         return idempotent != null && idempotent;
     }
 

@@ -147,6 +147,9 @@ final class Repeats {
     AttemptMark.Binding beginAttempt(@Nullable Object callee) {
         latestCallee = callee;
         areAttemptsSafe = false;
+        if (classification.isDeclaredNonIdempotent() || isNonIdempotentMember(callee)) {
+            marks.announce(run.method().method());
+        }
         boolean mustMark = decideOnMarking(callee);
         boolean hasCompetitor = mustMark && !marks.markEnclosing();
         if (hasCompetitor) {

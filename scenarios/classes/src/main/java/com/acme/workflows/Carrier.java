@@ -7,7 +7,7 @@ interface Carrier<T> {
     @Step(undo = "recall")
     void ship(T load);
 
-    void recall(T load);
+    void recall(T load, boolean returned);
 
     final class Post implements Carrier<String> {
         @Override
@@ -16,7 +16,7 @@ interface Carrier<T> {
         }
 
         @Override
-        public void recall(String load) {
+        public void recall(String load, boolean returned) {
             Sale.CALLS.add("recall " + load);
         }
     }

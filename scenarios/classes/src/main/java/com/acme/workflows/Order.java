@@ -8,7 +8,7 @@ import java.util.UUID;
 
 /** Calls private, static, inherited and overridden steps. */
 public final class Order extends Sale {
-    @Workflow
+    @Workflow(failOn = IllegalStateException.class)
     int place(@Key String key, boolean fail) {
         Carrier<String> carrier = new Carrier.Post();
         int result = twice(inherited(secret(UUID.randomUUID())).number) + pay();

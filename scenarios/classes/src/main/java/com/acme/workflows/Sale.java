@@ -26,7 +26,7 @@ abstract class Sale {
         return 1;
     }
 
-    private void refund() {
+    private void refund(boolean returned) {
         CALLS.add("refund");
     }
 }

@@ -32,7 +32,8 @@ class StoredNamesTest {
             "runtime.WeavingFormatError", // Only as a cause, as of a CompletionException.
             "runtime.internal.SetupException",
             "spring.NotWovenException",
-            "spring.internal.http.GuardedFeignClient$WriteAbandoned");
+            "spring.internal.http.GuardedFeignClient$WriteAbandoned",
+            "workflow.internal.values.Values$Loss");
 
     /** Throwables that no workflow records, neither as the exception of a step, nor as a cause, nor suppressed. */
     private static final List<String> NEVER_RECORDED = List.of(
@@ -70,6 +71,7 @@ class StoredNamesTest {
             workflow.internal.StoredRun                     | cancelled reason
             workflow.internal.StoredRecord$Kind             | START RESULT ROLLBACK FAILURE ATTEMPT UNSAVED SLEEP CANCEL
             workflow.internal.StoredRecord$Kind             | UNDO END CLOCK AWAIT MESSAGE TIMEOUT BLOCK PATCH RETRY
+            workflow.internal.StoredRecord$Kind             | BEGIN
             workflow.internal.SerializedFailure$MessagePart | owner field text
             workflow.internal.SerializedFailure$Encoded     | bytes
             workflow.internal.engine.RunHandle              | run

@@ -100,6 +100,33 @@ class CheckTest {
         return first;
     }
 
+    @Test
+    void renamedFieldInAnUnfinishedRun_isFound() throws Exception {
+        String source = """
+                record Pay(long [[cents|amount]]) { }
+                record Kept([[long cents|@FormerNames("cents") long amount]]) { }
+                record Grown(long cents[[|, long fee]]) { }
+                record Shrunk(long cents[[, long fee|]]) { }
+                class Main {
+                    Main() {
+                        try (var serving = dev.reknit.workflow.Workflows.serve(this)) {
+                            dev.reknit.workflow.Workflows.start(() -> pay(
+                                    new Pay(80), new Kept(80), new Grown(80[[|, 0]]), new Shrunk(80[[, 1|]])));
+                        }
+                    }
+                    @Workflow void pay(Pay pay, Kept kept, Grown grown, Shrunk shrunk) {
+                        dev.reknit.workflow.Workflows.sleep(java.time.Duration.ofDays(1));
+                    }
+                }
+                """;
+        check(deploy(source).woven()).is(0);
+
+        Result renamed = check(version(source, 2).woven());
+
+        renamed.is(1, "@FormerNames(\"cents\")");
+        assertThat(renamed.failures()).containsExactly("rejected:Pay.cents");
+    }
+
     private static Map<String, byte[]> files(Path folder) throws IOException {
         Map<String, byte[]> files = new TreeMap<>();
         try (Stream<Path> all = Files.list(folder)) {

@@ -36,7 +36,7 @@ final class Orders {
         return Workflows.find("place", order).orElseThrow();
     }
 
-    @Workflow(name = "place", keep = "36500d")
+    @Workflow(name = "place", keep = "36500d", failOn = IllegalStateException.class)
     static String place(@Key String order, int cents) {
         // Replay blocks the run unless these values are the recorded ones.
         Receipt receipt = reserve(order, cents, UUID.randomUUID() + " " + Instant.now());
@@ -62,7 +62,8 @@ final class Orders {
         return new Receipt(order, List.of(cents, 50));
     }
 
-    static void release(String order, int cents, String inputs) throws IOException, InterruptedException {
+    static void release(String order, int cents, String inputs, boolean returned)
+            throws IOException, InterruptedException {
         record(order, "release");
         interfere(order, "undoing", "blocked");
     }

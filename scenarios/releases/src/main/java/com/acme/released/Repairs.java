@@ -108,7 +108,7 @@ public final class Repairs {
         Orders.record(order, "reserve");
     }
 
-    static void release(String order) {
+    static void release(String order, boolean returned) {
         Orders.record(order, "release");
         throw new IllegalStateException("outage");
     }
@@ -119,7 +119,7 @@ public final class Repairs {
         throw new UnsupportedOperationException("bug");
     }
 
-    static void refund(String order) {
+    static void refund(String order, boolean returned) {
         Orders.record(order, "refund");
         throw new IllegalStateException("outage");
     }

@@ -35,6 +35,7 @@ public final class WorkflowMethods {
         String parameters = step.descriptor().substring(0, step.descriptor().indexOf(')'));
         return (method.isStatic() || !step.isStatic())
                 && (method.descriptor().startsWith(parameters + ")")
-                        || method.descriptor().startsWith(parameters + "Ljava/util/Optional;)"));
+                        || method.descriptor().startsWith(parameters + "Ljava/util/Optional;)")
+                        || method.descriptor().startsWith(parameters + "Z)"));
     }
 }

@@ -23,7 +23,7 @@ class ChildRunBuildTest {
             class Booking {
                 @Workflow(failOn = IllegalStateException.class) static int book() { return hold(); }
                 @Step(undo = "release") static int hold() { return 1; }
-                static void release() {}
+                static void release(boolean returned) {}
             }
             class Trip { @Workflow int run() { return Workflows.startChild(() -> Booking.book()).await(); } }
             class InFinally {

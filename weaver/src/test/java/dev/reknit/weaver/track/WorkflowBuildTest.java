@@ -30,7 +30,7 @@ class WorkflowBuildTest {
                 public interface Bank { @Step void charge(); }
                 public interface Flow { @Workflow void place(@Key String key); }
                 @Step(undo = "refund") public T pay(T payee) { return payee; }
-                public void refund(T payee) {}
+                public void refund(T payee, boolean returned) {}
                 @Step @Atomic public void book() {}
                 @Step void local() {}
                 @Workflow public void run() {}
@@ -45,7 +45,7 @@ class WorkflowBuildTest {
             public class Card implements Runnable { public void run() {} }
             class Generic extends Base<Card> { public Card pay(Card card) { return card; } }
             class Leaf extends Generic { public Card pay(Card card) { return card; } }
-            class Undo extends Generic { @Retry(delay = 3_600_000) public void refund(Card card) {} }
+            class Undo extends Generic { @Retry(delay = 3_600_000) public void refund(Card card, boolean returned) {} }
             class Restated extends Generic { @Step(undo = "refund") public Card pay(Card card) { return card; } }
             class NoUndo extends Generic { @Step(undo = "") public Card pay(Card card) { return card; } }
             class Sender extends Generic { @Workflow @Retry public void send() {} }

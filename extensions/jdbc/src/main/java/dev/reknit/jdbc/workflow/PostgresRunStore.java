@@ -362,6 +362,14 @@ public final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public List<StoredRun> owned() {
+        String sql = "select " + COLUMNS + " from reknit_run where store = ? and " + ACTIVE + " and owner = ?";
+        return call(
+                "list runs",
+                (connection, again) -> Sql.list(connection, sql, PostgresRunStore::run, store, ownerName()));
+    }
+
+    @Override
     public long nextDue(Set<String> workflows) {
         String sql = "select coalesce(min(due), " + Long.MAX_VALUE + ") from " + WORKFLOWS
                 + ", lateral (select due from reknit_run r where store = ? and " + ACTIVE + " and " + OF_WORKFLOW

@@ -5,10 +5,12 @@ import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.workflow.ArgumentSuite;
 import dev.reknit.workflow.ChildRunSuite;
 import dev.reknit.workflow.ConcurrentSendersSuite;
 import dev.reknit.workflow.ContinuationSuite;
 import dev.reknit.workflow.FamilyCrashSuite;
+import dev.reknit.workflow.RepetitionSuite;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Child runs, published values and continuations in a shared store. */
+/** Child runs, published values, continuations and replays in a shared store. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresFamilyTest {
@@ -48,6 +50,12 @@ class PostgresFamilyTest {
         return environment;
     }
 
+    private void shareAtomically(Environment environment) {
+        try (Environment.Binding here = share(environment).bind()) {
+            AtomicDataSource.of(pool);
+        }
+    }
+
     @Nested
     class Crashes extends FamilyCrashSuite {
         @Override
@@ -70,9 +78,25 @@ class PostgresFamilyTest {
     class Continuations extends ContinuationSuite {
         @Override
         protected void configure(Environment empty) {
-            try (Environment.Binding here = share(empty).bind()) {
-                AtomicDataSource.of(pool);
-            }
+            shareAtomically(empty);
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Arguments extends ArgumentSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareAtomically(empty);
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Repetitions extends RepetitionSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareAtomically(empty);
         }
     }
 

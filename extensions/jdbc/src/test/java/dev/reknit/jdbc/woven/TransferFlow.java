@@ -18,7 +18,7 @@ public class TransferFlow implements Transfers {
     }
 
     @Override
-    @Workflow(name = "transfer")
+    @Workflow(name = "transfer", failOn = RuntimeException.class)
     public void transfer(@Key String key, Booking booking) {
         TransferFlow own = new TransferFlow(); // An atomic step locks its receiver.
         own.onStep(body);
@@ -35,7 +35,7 @@ public class TransferFlow implements Transfers {
         body.accept("charge", key);
     }
 
-    void refund(String key) {
+    void refund(String key, boolean returned) {
         body.accept("refund", key);
     }
 

@@ -121,9 +121,9 @@ public final class Engines {
         Map<String, Served> all = new LinkedHashMap<>();
         for (Method method : methods) {
             if (!Declared.of(method).isWoven()) {
-                throw new IllegalStateException(
-                        method
-                                + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent");
+                throw new IllegalStateException(method
+                        + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent."
+                        + " If the agent has rejected it, correct the error that the agent has logged");
             }
             Operation operation = Operation.of(method);
             Engine engine = getOrCreateEngine(operation.workflow().store(), operation.values.loader);

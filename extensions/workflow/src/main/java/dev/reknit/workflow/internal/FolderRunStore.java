@@ -532,6 +532,25 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
+    public List<StoredRun> owned() {
+        List<StoredRun> owned = new ArrayList<>();
+        long now = now();
+        for (RunShard each : shards) {
+            read(each, shard -> {
+                shard.forEach(run -> {
+                    if (shard.isOwned(run, session)) {
+                        owned.add(run);
+                    } else if (run.isActive() && run.due() <= now && !shard.isRestored(run)) {
+                        enqueue(run); // An error during a claim or release may have lost its entry.
+                    }
+                });
+                return true;
+            });
+        }
+        return owned;
+    }
+
+    @Override
     public long nextDue(Set<String> workflows) {
         long now = now();
         return workflows.stream()

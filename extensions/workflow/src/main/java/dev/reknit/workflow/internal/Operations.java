@@ -180,6 +180,12 @@ public final class Operations implements WorkflowsMXBean {
     }
 
     private boolean tryToApply(Action action, StoredRun run) {
+        // Each such call needs a decision of its own.
+        if (action == Action.RETRY && RunReason.of(run).isInDoubt()) {
+            Environment.current()
+                    .publish(WorkflowCode.WORKFLOW_RETRY_SKIPPED.with(run.name(), run.key(), run.reason()));
+            return false;
+        }
         try {
             apply(action, run);
             return true;

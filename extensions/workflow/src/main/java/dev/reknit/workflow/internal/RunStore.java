@@ -129,6 +129,9 @@ public interface RunStore extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** Returns the active runs that this process owns. Also repairs any list of due runs that it keeps in memory. */
+    List<StoredRun> owned();
+
     /** Returns whether other processes may execute the runs too. */
     default boolean isShared() {
         return false;

@@ -2,6 +2,8 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.internal.values.Values;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * One entry in the history of a run.
@@ -17,6 +19,9 @@ import java.io.IOException;
  */
 public record StoredRecord(
         int index, int position, Kind kind, String name, long time, int attempt, String error, byte[] payload) {
+    /** The length of the fingerprint of a step's arguments, with which the payloads of its records begin. */
+    public static final int FINGERPRINT_BYTES = 16;
+
     /** Begins the name of a record in its {@linkplain #toShared shared form}. The kind and the own name follow. */
     private static final String NEWER = "newer record ";
 
@@ -63,15 +68,56 @@ public record StoredRecord(
          */
         PATCH,
         /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
-        RETRY
+        RETRY,
+        /** A step is about to make a call that must not be repeated. The step's next record ends the doubt. */
+        BEGIN
+    }
+
+    /**
+     * Inserts the changes of a step's arguments into its attempt or outcome. They follow the fingerprint, after their
+     * negated length. Without changes, no payload has a negative number there.
+     */
+    public StoredRecord withChanges(byte[] changes) {
+        if (changes.length == 0) {
+            return this;
+        }
+        ByteBuffer whole = ByteBuffer.allocate(payload.length + Integer.BYTES + changes.length)
+                .put(payload, 0, FINGERPRINT_BYTES)
+                .putInt(-changes.length)
+                .put(changes)
+                .put(payload, FINGERPRINT_BYTES, payload.length - FINGERPRINT_BYTES);
+        return new StoredRecord(index, position, kind, name, time, attempt, error, whole.array());
+    }
+
+    /** Returns the changes that a step has made to its arguments; empty if there are none. */
+    public byte[] changes() {
+        int length = lengthOfChanges();
+        return length == 0 ? new byte[0] : Arrays.copyOfRange(payload, valueOffset() - length, valueOffset());
+    }
+
+    /** Returns where the payload of a step's record continues after the fingerprint and the changes. */
+    public int valueOffset() {
+        int length = lengthOfChanges();
+        return FINGERPRINT_BYTES + (length == 0 ? 0 : Integer.BYTES + length);
+    }
+
+    private int lengthOfChanges() {
+        boolean isOfStep = kind == Kind.RESULT || kind == Kind.ROLLBACK || kind == Kind.FAILURE || kind == Kind.ATTEMPT;
+        return isOfStep && payload.length >= FINGERPRINT_BYTES + Integer.BYTES
+                ? Math.max(0, -ByteBuffer.wrap(payload).getInt(FINGERPRINT_BYTES))
+                : 0;
     }
 
     /**
      * Returns the form in which a shared store saves this record. A record that 0.1.0-M11 does not understand gets the
      * kind {@link Kind#PATCH}. A process that does not know a patch stops its replay there, and hands the run over.
+     *
+     * <p>A failure with {@link #changes} keeps its kind, so that a retry gives its step the same key in any release.
+     * 0.1.0-M11 cannot read its payload, and blocks the run until a later release replays it.
      */
     public StoredRecord toShared() {
-        return kind.compareTo(Kind.RETRY) > 0 ? as(Kind.PATCH, NEWER + kind + " " + name) : this;
+        boolean isNewer = kind.compareTo(Kind.RETRY) > 0 || (kind != Kind.FAILURE && lengthOfChanges() > 0);
+        return isNewer ? as(Kind.PATCH, NEWER + kind + " " + name) : this;
     }
 
     /** Reverses {@link #toShared}. A kind of a later release stays a patch, so this process hands its run over too. */

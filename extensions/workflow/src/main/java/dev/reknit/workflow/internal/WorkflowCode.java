@@ -15,6 +15,13 @@ public enum WorkflowCode implements Condition {
             "workflow key reason",
             "fix the cause, then retry, cancel or abandon it with reknit runs"),
     WORKFLOW_FAILED(Severity.WARN, "background run failed", "workflow key reason", "inspect it with reknit runs"),
+    WORKFLOW_FAILED_AS_DECLARED(
+            Severity.INFO, "background run ended with an exception of failOn", "workflow key reason", ""),
+    WORKFLOW_RUN_RECOVERED(
+            Severity.WARN,
+            "run resumes after an error had dropped its execution",
+            "workflow key",
+            "look for an earlier error, such as a full heap"),
     WORKFLOW_STORE_FAILED(
             Severity.WARN, "workflow store failed, runs resume when it recovers", "store reason", "check the store"),
     WORKFLOW_STEP_REPEATED(
@@ -37,11 +44,6 @@ public enum WorkflowCode implements Condition {
             "unfinished runs are not served",
             "workflow version runs",
             "serve that version, or abandon its runs"),
-    WORKFLOW_ARGUMENT_CHANGED(
-            Severity.WARN,
-            "step changed an argument, which a replay does not",
-            "workflow step",
-            "return the new value instead"),
     WORKFLOW_ORDER_NOT_RECORDED(
             Severity.WARN,
             "a recorded set or map will iterate in another order after a restart",
@@ -64,9 +66,9 @@ public enum WorkflowCode implements Condition {
             "check whether this run needs the change"),
     WORKFLOW_RETRY_SKIPPED(
             Severity.WARN,
-            "bulk retry skips a run that may have been compensated",
+            "bulk retry skips a run that may have been compensated, or may repeat a call",
             "workflow key reason",
-            "abandon it, or force its retry"),
+            "check it, then abandon it or retry it by its key"),
     WORKFLOW_CHILD_NOT_RETRIED(
             Severity.WARN,
             "retry of a parent has not resumed its child",

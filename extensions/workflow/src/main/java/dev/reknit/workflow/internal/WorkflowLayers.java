@@ -90,7 +90,12 @@ public final class WorkflowLayers implements WorkflowPolicies {
             // takeEntry is true once, for the engine's own call of the workflow method.
             if (execution != null && !isDeferred && (execution.takeEntry() || operation.isStep())) {
                 if (operation.isStep()) {
-                    StepCall step = new StepCall(execution, operation, run.self(), run.arguments());
+                    StepCall step = new StepCall(
+                            execution,
+                            operation,
+                            run.self(),
+                            run.arguments(),
+                            run.classification().isDeclaredIdempotent());
                     if (step.begin()) { // The history has no outcome, so the step executes.
                         run.durableAttempts(step);
                     } else {

@@ -2,7 +2,13 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.Difference;
+import dev.reknit.runtime.encoding.types.Renames;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +58,37 @@ public final class CallDecoding {
         }
         return loader.arguments(
                 bytes, from, to, call.shape, today.shapes().get(0).fields(), existing);
+    }
+
+    /** Returns the stored fields that no field reads, and that {@linkplain Renames may have been renamed}. */
+    @SuppressWarnings("exports") // Only Reknit's modules call this.
+    public List<Difference> renames() {
+        List<Difference> found = new ArrayList<>(0);
+        loader.stored().classes().forEach(each -> found.addAll(Renames.ofFields(each, loader.types())));
+        return found;
+    }
+
+    /** Like {@link #renames()} for some class descriptions, without decoding a value. */
+    @SuppressWarnings("exports") // Only Reknit's modules call this.
+    public static List<Difference> renames(byte[] description, ClassLoader classes) {
+        StoredGraph stored = new StoredGraph();
+        stored.record(RecordSink.CLASSES, description);
+        List<String> names =
+                stored.classes().stream().map(each -> each.descriptor.name()).toList();
+        StateTypes types = StateTypes.of(classes, names, (type, key) -> {
+            throw new AssertionError("no value is decoded");
+        });
+        List<Difference> found = new ArrayList<>();
+        for (StoredClass each : stored.classes()) {
+            try {
+                var unused = ResolvedClass.of(each).serializer(types);
+                found.addAll(Renames.ofFields(each, types));
+            } catch (StateReadException changed) {
+                found.add(new Difference(
+                        Difference.Effect.REJECTED, each.descriptor.name(), String.valueOf(changed.getMessage())));
+            }
+        }
+        return found;
     }
 
     public ObjectLoader loader() {

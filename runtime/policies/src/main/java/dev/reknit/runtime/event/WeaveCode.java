@@ -36,7 +36,6 @@ public enum WeaveCode implements Condition {
     STATE_MODULE_UNWOVEN("module of the state is not woven"),
     STATE_BY_PACKAGE("class is woven as state because of its package"),
     STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
-    WORKFLOW_FAILURES_UNDECLARED("workflow with undo methods does not declare failOn"),
     WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run"),
     NESTED_CALL_NOT_ATOMIC("method changes another durable object without @Atomic"),
     STATE_WRITTEN_CONCURRENTLY("rollback does not exclude other threads that write the same state"),

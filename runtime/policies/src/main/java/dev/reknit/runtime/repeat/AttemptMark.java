@@ -1,5 +1,8 @@
 package dev.reknit.runtime.repeat;
 
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Method;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,9 @@ public final class AttemptMark {
     private @Nullable AttemptMark parent;
 
     private boolean shared;
+
+    /** See {@link #observe}. The reference is weak, because the spare marks of a thread keep their parents. */
+    private @Nullable WeakReference<Consumer<Method>> observer;
 
     /** The non-idempotent calls within this attempt. */
     private long count;
@@ -91,6 +97,27 @@ public final class AttemptMark {
     /** Returns the mark of the attempt that this thread is in, for use by other threads. */
     public static AttemptMark current() {
         return MarkStack.ofThread().top().share();
+    }
+
+    /**
+     * Reports each call within the binding that is declared non-idempotent, before each of its attempts. The observer
+     * may reject the attempt by throwing. It hides the observers around it, and the caller must keep it reachable.
+     */
+    public static Binding observe(Consumer<Method> observer) {
+        AttemptMark mark = new AttemptMark().reset(current()).share();
+        mark.observer = new WeakReference<>(observer);
+        return mark.bind();
+    }
+
+    /** Returns the innermost observer around this mark; null if there is none. */
+    @Nullable
+    Consumer<Method> observer() {
+        for (AttemptMark each = this; each != null; each = each.parent) {
+            if (each.observer != null) {
+                return each.observer.get();
+            }
+        }
+        return null;
     }
 
     /** Makes this the mark of the current thread until the result is closed, on the same thread. */

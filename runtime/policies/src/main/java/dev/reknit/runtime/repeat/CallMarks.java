@@ -1,6 +1,8 @@
 package dev.reknit.runtime.repeat;
 
+import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +129,14 @@ public final class CallMarks {
         isCounted = true;
         boolean hasCompetitor = enclosing.add(1, name);
         return !hasCompetitor;
+    }
+
+    /** Reports an attempt of a declared non-idempotent call to its {@linkplain AttemptMark#observe observer}. */
+    public void announce(Method method) {
+        Consumer<Method> observer = enclosing.observer();
+        if (observer != null) {
+            observer.accept(method);
+        }
     }
 
     /** Undoes {@link #markEnclosing}, because this call was not executed, or is idempotent. */

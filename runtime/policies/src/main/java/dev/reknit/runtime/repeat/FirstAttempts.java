@@ -50,7 +50,8 @@ public final class FirstAttempts {
      */
     public boolean enter() {
         MarkStack stack = MarkStack.ofThread();
-        boolean starts = effect != Effect.NONE && marksWithoutExamining();
+        boolean starts =
+                effect != Effect.NONE && marksWithoutExamining() && stack.top().observer() == null;
         if (starts && stack.top().add(1, name)) {
             boolean unused = stack.top().add(-1, name);
             starts = false;

@@ -69,7 +69,7 @@ class Parcels {
         setState(order, "awaiting payment");
     }
 
-    private void unpack(String order) {
+    private void unpack(String order, boolean returned) {
         setState(order, "unpacked");
     }
 

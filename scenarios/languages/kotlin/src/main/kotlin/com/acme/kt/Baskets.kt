@@ -47,7 +47,7 @@ class Baskets {
     @Step(undo = "release")
     fun reserve(item: Added): Added = item.also { effects += "reserve ${it.article}" }
 
-    fun release(item: Added) {
+    fun release(item: Added, returned: Boolean) {
         effects += "release ${item.article}"
     }
 

@@ -280,6 +280,10 @@ public final class RecordedMethods {
         return method.annotation(WorkflowMethods.WORKFLOW).isPresent();
     }
 
+    boolean isAtomic(MethodModel method) {
+        return isAtomic(declarations, method);
+    }
+
     private static boolean isAtomic(Declarations of, MethodModel method) {
         return of.find(method, AtomicCheck.ANNOTATION).isPresent()
                 || of.find(method, JournaledCheck.ANNOTATION).isPresent();

@@ -9,6 +9,8 @@ import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.state.StateWalk;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.WorkflowMethods;
+import java.util.Comparator;
+import net.bytebuddy.jar.asm.Type;
 
 /** Checks {@link dev.reknit.Step}. */
 public final class StepCheck implements Check {
@@ -18,16 +20,36 @@ public final class StepCheck implements Check {
         MethodModel method = subject.guarded();
         checkResult(subject, problems);
         String undo = subject.annotation().text("undo");
-        if (!undo.isEmpty()
-                && !new RecordedMethods(subject.type(), subject.index()).inheritsUndo(method, undo)
-                && subject.type().methods().stream().noneMatch(each -> WorkflowMethods.undoes(each, method))) {
+        RecordedMethods recorded = new RecordedMethods(subject.type(), subject.index());
+        if (undo.isEmpty() || recorded.inheritsUndo(method, undo)) {
+            return;
+        }
+        MethodModel found = subject.type().methods().stream()
+                .filter(each -> WorkflowMethods.undoes(each, method))
+                .max(Comparator.comparingInt(each -> Type.getArgumentCount(each.descriptor())))
+                .orElse(null);
+        if (found == null) {
             problems.error(
                     subject,
                     "undo",
                     undo,
-                    "a method of this class with the step's parameters, and optionally an Optional of its result",
+                    "a method of this class with the step's parameters, and then an Optional of its result or a boolean",
                     "names no matching method");
+        } else if (!recorded.isAtomic(method) && !takesOutcome(found, method)) {
+            String parameter = method.descriptor().endsWith(")V")
+                    ? "boolean, which is then false"
+                    : "Optional, which then lacks the result";
+            problems.error(
+                    subject,
+                    "is also undone after it has failed, because a timeout may hide a success, and " + undo
+                            + " cannot tell; give " + undo + " a last parameter " + parameter);
         }
+    }
+
+    /** The {@code Optional} of a step without a result is always empty. */
+    private static boolean takesOutcome(MethodModel undo, MethodModel step) {
+        return Type.getArgumentCount(undo.descriptor()) > Type.getArgumentCount(step.descriptor())
+                && (undo.descriptor().contains("Z)") || !step.descriptor().endsWith(")V"));
     }
 
     /** Rejects a result that cannot be recorded. */

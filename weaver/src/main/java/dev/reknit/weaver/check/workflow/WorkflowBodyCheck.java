@@ -122,7 +122,7 @@ final class WorkflowBodyCheck {
         }
     }
 
-    /** Warns of a field that the body reads and a step changes, because a replay skips the step. */
+    /** Rejects a field that the body reads and a step changes, because a replay skips the step. */
     private void checkFields() {
         Set<String> read = fieldsReadByBody();
         for (Subject step : body.stream()
@@ -137,8 +137,7 @@ final class WorkflowBodyCheck {
                         && isOfReceiver(field.use, step)
                         && read.contains(declaration(field.use))
                         && !body.contains(each)) {
-                    problems.warning(
-                            WeaveCode.REPLAY_USES_UNSAVED_FIELD,
+                    problems.error(
                             subject,
                             "reads the field " + field.use.name() + ", which the step "
                                     + step.guarded().name()
@@ -192,7 +191,7 @@ final class WorkflowBodyCheck {
                 + "." + field.name();
     }
 
-    /** Warns if a step has an undo method, but the workflow does not list the exceptions that fail a run. */
+    /** Rejects a workflow that has undo methods, but does not list the exceptions after which they run. */
     private void checkFailOn() {
         if (subject.annotation().isWritten("failOn")) {
             return;
@@ -201,11 +200,10 @@ final class WorkflowBodyCheck {
                 .flatMap(each -> calls.step(each).stream())
                 .filter(RecordedMethods::hasUndo)
                 .findFirst()
-                .ifPresent(step -> problems.warning(
-                        WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
+                .ifPresent(step -> problems.error(
                         subject,
-                        "would undo " + step.guarded().name()
-                                + " after a bug too; list the exceptions that fail a run in failOn"));
+                        "undoes " + step.guarded().name() + " only after an exception of failOn; list your business"
+                                + " exceptions there, or write failOn = {} if only a cancellation undoes it"));
     }
 
     /** Warns of calls that belong in a step. */

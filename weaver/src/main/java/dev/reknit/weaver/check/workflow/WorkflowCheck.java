@@ -47,9 +47,6 @@ public final class WorkflowCheck implements Check {
         if (concurrency < 0 || concurrency > MAX_CONCURRENCY) {
             problems.error(subject, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
         }
-        if (subject.annotation().isWritten("failOn") && subject.annotation().isDefault("failOn")) {
-            problems.error(subject, "failOn", List.of(), "the exceptions that fail a run", "is empty");
-        }
         if (method.keys().size() > 1) {
             problems.error(subject, "has several @Key parameters; keep one");
         }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.cases;
 
+import dev.reknit.Atomic;
 import dev.reknit.Backoff;
 import dev.reknit.Checkpointed;
 import dev.reknit.Key;
@@ -44,14 +45,45 @@ final class WorkflowCases {
 
     static class Undeclared {
         @Workflow
-        @Expect("warning: @Workflow: would undo reserve after a bug too; list the exceptions that fail a run in failOn")
+        @Expect("error: @Workflow: undoes reserve only after an exception of failOn; list your business exceptions"
+                + " there, or write failOn = {} if only a cancellation undoes it")
         void place(String order) {
             new Right().reserve(order);
         }
 
         @Workflow(failOn = {})
-        @Expect("error: @Workflow.failOn = {}: is empty; allowed: the exceptions that fail a run")
-        void empty() {}
+        void onlyCancelled(String order) {
+            new Right().reserve(order);
+        }
+    }
+
+    static class Undos {
+        @Step(undo = "refund")
+        @Expect("error: @Step: is also undone after it has failed, because a timeout may hide a success, and refund"
+                + " cannot tell; give refund a last parameter Optional, which then lacks the result")
+        String charge(int cents) {
+            return "receipt";
+        }
+
+        void refund(int cents) {}
+
+        @Step(undo = "release")
+        @Expect("error: @Step: is also undone after it has failed, because a timeout may hide a success, and release"
+                + " cannot tell; give release a last parameter boolean, which is then false")
+        void reserve(boolean urgent) {}
+
+        void release(boolean urgent, Optional<Void> alwaysEmpty) {}
+
+        @Step(undo = "unpack")
+        void pack(String order) {}
+
+        void unpack(String order, boolean returned) {}
+
+        @Step(undo = "withdraw")
+        @Atomic
+        void deposit(int cents) {}
+
+        void withdraw(int cents) {}
     }
 
     static class Wrong {
@@ -79,7 +111,7 @@ final class WorkflowCases {
 
         @Step(undo = "ranges")
         @Expect(
-                "error: @Step.undo = \"ranges\": names no matching method; allowed: a method of this class with the step's parameters, and optionally an Optional of its result")
+                "error: @Step.undo = \"ranges\": names no matching method; allowed: a method of this class with the step's parameters, and then an Optional of its result or a boolean")
         void add(int amount) {
             total += amount;
         }
@@ -316,7 +348,7 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("warning: @Workflow: reads the field total, which the step add does not change in a replay; return"
+        @Expect("error: @Workflow: reads the field total, which the step add does not change in a replay; return"
                 + " the value from the step")
         int assigned() {
             add(1);
@@ -324,7 +356,7 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("warning: @Workflow: reads the field holds, which the step hold does not change in a replay; return"
+        @Expect("error: @Workflow: reads the field holds, which the step hold does not change in a replay; return"
                 + " the value from the step")
         int modified() {
             hold(1);

@@ -14,16 +14,17 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.execution.Halt;
-import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.StepRepeats;
 import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.operator.Monitoring;
 import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Credentials;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +70,6 @@ public final class Engine implements RunOwner {
     /** The workflow versions that the application has passed to {@code Workflows.serve}, by {@code name#version}. */
     public final Map<String, Served> served = new ConcurrentHashMap<>();
 
-    private final Set<Operation> warnedSteps = ConcurrentHashMap.newKeySet();
     private final StepRepeats stepRepeats = new StepRepeats();
 
     /** Null unless a test controls the time. */
@@ -107,6 +107,15 @@ public final class Engine implements RunOwner {
      * while its owner lives, so each {@link #dispatch} tries its release again.
      */
     private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
+
+    /**
+     * The id of each run for which a thread answers, by a token of that thread. A direct caller adds its entry before
+     * it becomes the owner, and the poller before its next round. Removing an entry needs no heap.
+     */
+    final Map<Object, UUID> attended = new ConcurrentHashMap<>();
+
+    /** Set by the upkeep to have the poller call {@link #releaseDropped}. */
+    volatile boolean checksOwnedRuns;
 
     private volatile boolean closed;
 
@@ -213,6 +222,10 @@ public final class Engine implements RunOwner {
     private void dispatch() {
         startClaimed();
         unreleased.forEach(this::release);
+        if (checksOwnedRuns) {
+            checksOwnedRuns = false;
+            releaseDropped();
+        }
         Map<Workers, Map<String, Served>> ready = claimingVersionsByPool();
         boolean isPollDue = System.nanoTime() - lastPoll >= POLL_NANOS;
         Map<String, Served> withoutBacklog = new HashMap<>();
@@ -235,6 +248,27 @@ public final class Engine implements RunOwner {
                     .min()
                     .ifPresent(free -> claimAndStart(withoutBacklog, free));
         }
+    }
+
+    /**
+     * Releases the runs that this process owns although no thread answers for them. An error can drop a run anywhere,
+     * also in the handling of an earlier error, and nobody claims a run while its owner lives.
+     */
+    private void releaseDropped() {
+        List<StoredRun> owned = store.owned();
+        // An execution that has ended by now has released its run, which fences the release below, or has postponed it.
+        Set<UUID> known = new HashSet<>(attended.values());
+        unreleased.keySet().forEach(each -> known.add(each.id()));
+        for (StoredRun run : owned) {
+            Served version = served.get(run.workflow());
+            if (version != null && version.isClaiming() && !known.contains(run.id())) {
+                Halt crash = new Halt(run.state(), store.now(), RunReason.IN_STEP, null, null);
+                if (release(run, crash)) {
+                    environment.publish(WorkflowCode.WORKFLOW_RUN_RECOVERED.with(run.name(), run.key()));
+                }
+            }
+        }
+        workers.values().forEach(each -> each.mayHaveDueRuns.set(true));
     }
 
     /**
@@ -267,7 +301,11 @@ public final class Engine implements RunOwner {
         for (; nextToStart < claimed.size(); nextToStart++) {
             StoredRun run = claimed.get(nextToStart);
             Served workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
-            workersOf(workflow).execute(tests.inBackground(prepareExecution(run, workflow)));
+            attended.put(run, run.id());
+            workersOf(workflow).execute(tests.inBackground(prepareExecution(run, workflow)), () -> {
+                attended.remove(run);
+                clearSuspect(run);
+            });
         }
         claimedVersions = Map.of();
         claimed = List.of();
@@ -284,12 +322,8 @@ public final class Engine implements RunOwner {
             suspect.set(run);
         }
         return () -> {
-            try {
-                Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
-                workflow.execute(run, /* start= */ null, /* background= */ true);
-            } finally {
-                clearSuspect(run);
-            }
+            Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
+            workflow.execute(run, /* start= */ null, /* background= */ true);
         };
     }
 
@@ -498,11 +532,6 @@ public final class Engine implements RunOwner {
     @Override
     public StepRepeats stepRepeats() {
         return stepRepeats;
-    }
-
-    @Override
-    public boolean isFirstWarning(Operation step) {
-        return warnedSteps.add(step);
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RunViews;
-import dev.reknit.workflow.internal.values.Fingerprint;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +46,7 @@ final class Progress {
         long due = switch (last.kind()) {
             case SLEEP, AWAIT -> WaitRecords.dueIn(last);
             // The time of the next attempt follows the fingerprint of the step's arguments.
-            case ATTEMPT -> ByteBuffer.wrap(last.payload()).getLong(Fingerprint.BYTES);
+            case ATTEMPT -> ByteBuffer.wrap(last.payload()).getLong(last.valueOffset());
             default -> Long.MIN_VALUE;
         };
         if (executingStep.isPresent() || due <= store.now()) {

@@ -240,10 +240,13 @@ public final class RunHandle implements WorkflowRun {
                 // Without a version to execute, this thread only waits.
                 Served version = executes ? engine.served.get(current.workflow()) : null;
                 long dueInMillis = current.due() - store.now();
+                engine.attended.put(executionEnded, current.id());
                 StoredRun claimed = version != null && dueInMillis <= 0 ? store.claim(name(), key()) : null;
                 if (version != null && claimed != null) {
+                    engine.attended.put(executionEnded, claimed.id()); // Another run may have taken the key.
                     outcome = version.execute(claimed, /* start= */ null, /* background= */ false);
                 } else {
+                    engine.attended.remove(executionEnded);
                     long skippedNanos = waitOnce(current, dueInMillis, leftNanos, executes, executionEnded);
                     realTimeoutNanos -= skippedNanos;
                 }
@@ -251,6 +254,7 @@ public final class RunHandle implements WorkflowRun {
                 Thread.currentThread().interrupt();
                 throw RunEnding.unfinished(run, RunState.RUNNING, "", interrupt);
             } finally {
+                engine.attended.remove(executionEnded);
                 engine.unwatch(executionEnded);
             }
         }

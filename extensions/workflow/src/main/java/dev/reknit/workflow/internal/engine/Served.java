@@ -81,6 +81,16 @@ public final class Served extends WorkflowVersion {
      * @param direct true if the caller waits for the outcome; false within {@code Workflows.start}
      */
     public RunHandle begin(@Nullable Object[] arguments, boolean direct) {
+        UUID id = UUID.randomUUID();
+        engine.attended.put(id, id);
+        try {
+            return begin(id, arguments, direct);
+        } finally {
+            engine.attended.remove(id);
+        }
+    }
+
+    private RunHandle begin(UUID id, @Nullable Object[] arguments, boolean direct) {
         boolean executesHere = direct && engine.settings.executes();
         String key = operation.key(arguments);
         byte[] payload = startPayload(arguments);
@@ -90,11 +100,7 @@ public final class Served extends WorkflowVersion {
         StoredRecord start = startRecord(now, payload);
         // A run that this thread executes is inserted as already claimed.
         StoredRun fresh = newRun(
-                UUID.randomUUID(),
-                key,
-                executesHere ? RunState.RUNNING : RunState.WAITING,
-                now,
-                /* claims= */ executesHere ? 1 : 0);
+                id, key, executesHere ? RunState.RUNNING : RunState.WAITING, now, /* claims= */ executesHere ? 1 : 0);
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, /* durable= */ false));
         // Each round tries the insertion, and then one remedy against the run that holds the key. These variables have
         // the run for which each remedy has been tried, so that none is tried twice.

@@ -170,6 +170,9 @@ final class Upkeep {
             }
         }
         newlyServed.forEach(each -> each.hasReplayedBlocked = true);
+        if (counts.stream().anyMatch(each -> !each.state().hasEnded() && each.state() != RunState.BLOCKED)) {
+            engine.checksOwnedRuns = true;
+        }
         if (startupJustEnded) {
             starting.set(false);
         }

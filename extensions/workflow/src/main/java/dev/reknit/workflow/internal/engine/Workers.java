@@ -71,10 +71,10 @@ final class Workers {
     }
 
     /** Executes a task in a slot. Only one thread calls it, after {@link #free} has reported a slot. */
-    void execute(Runnable task) {
+    void execute(Runnable task, Runnable atEnd) {
         adjustCounts(/* moreActive= */ 1, /* moreWaiting= */ 0);
         try {
-            Runnable inSlot = () -> run(task);
+            Runnable inSlot = () -> run(task, atEnd);
             threads.execute(simulation == null ? inSlot : simulation.inBackground(inSlot));
         } catch (RuntimeException | Error noThread) {
             adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 0);
@@ -82,11 +82,12 @@ final class Workers {
         }
     }
 
-    private void run(Runnable task) {
-        CURRENT.set(this);
+    private void run(Runnable task, Runnable atEnd) {
         try {
+            CURRENT.set(this);
             task.run();
         } finally {
+            atEnd.run();
             adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 0);
             afterSlotFreed();
         }

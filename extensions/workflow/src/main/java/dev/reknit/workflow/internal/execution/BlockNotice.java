@@ -6,15 +6,27 @@ import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.values.Values;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Creates the event of a blocked run, whose field {@code fix} has the commands that free that run. */
+/** Describes a blocked run: its reason, and its event, whose field {@code fix} has the commands that free it. */
 final class BlockNotice {
     private BlockNotice() {}
+
+    /** Returns the reason to store. It omits the message of the cause if that may hold application data. */
+    static String reason(String problem, @Nullable Throwable cause) {
+        String detail = Bugs.chain(cause)
+                .filter(Values.Loss.class::isInstance)
+                .map(each -> ": " + each.getMessage())
+                .findFirst()
+                .orElse(cause == null ? "" : " (" + cause.getClass().getName() + ")");
+        return (problem + detail).replace('\0', ' ');
+    }
 
     static Notice of(Execution execution, String reason) {
         Notice general = WorkflowCode.WORKFLOW_BLOCKED.with(execution.run.name(), execution.run.key(), reason);
@@ -40,11 +52,19 @@ final class BlockNotice {
         if (call == null && reason.isMisfit()) {
             call = BlockedStep.of(reason, execution.records());
         }
+        if (call != null && reason.isInDoubt()) {
+            return "find out whether the call took effect. If not, run: " + command("retry", name, key) + "; if so, run"
+                    + withResult(call) + command("complete", name, key, call.name());
+        }
         return call == null
                 ? retry
                 : retry + "; or do the step's work by other means, and run"
-                        + (call.type().equals(BlockedStep.VOID) ? ": " : " with its result after PLACE: ")
+                        + withResult(call)
                         + command("complete" + force, name, key, call.name());
+    }
+
+    private static String withResult(BlockedStep call) {
+        return call.type().equals(BlockedStep.VOID) ? ": " : " with its result after PLACE: ";
     }
 
     /**

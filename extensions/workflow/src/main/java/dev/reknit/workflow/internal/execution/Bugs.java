@@ -60,17 +60,24 @@ public final class Bugs {
     }
 
     /**
-     * Returns whether an exception counts as a bug. A misuse of the workflow API always does. If the workflow lists its
-     * business failures in {@code failOn}, so does every other exception; without that list, only the typical
-     * programming errors do.
+     * Returns whether an exception counts as a bug. A misuse of the workflow API always does, and so does every
+     * exception that {@code failOn} does not list. In a run with neither that list nor anything to
+     * compensate, the only bugs are the typical programming errors.
      */
     boolean isBug(Throwable failure) {
         if (hasMisuse(failure)) {
             return true;
         }
         return failOn.isEmpty()
-                ? ProgrammingErrors.includes(failure)
+                ? ProgrammingErrors.includes(failure) || execution.needsCompensation()
                 : failOn.stream().noneMatch(each -> each.isInstance(failure));
+    }
+
+    /** Returns whether a failed step that was set aside runs again. Its own undo method may have caused the block. */
+    boolean isRepeatedByRetry(int position, Throwable failure) {
+        return failOn.isEmpty()
+                ? execution.history().isRetried(position) || hasMisuse(failure) || ProgrammingErrors.includes(failure)
+                : isBug(failure);
     }
 
     /**
@@ -99,9 +106,11 @@ public final class Bugs {
             return;
         }
         ChildRetention.extend(execution, failure);
-        String hasThrown = failOn.isEmpty() || hasMisuse(failure)
-                ? " has thrown a programming error"
-                : " has thrown an exception that failOn does not list";
+        boolean isOrElseThrow = failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException;
+        String hasThrown =
+                hasMisuse(failure) || (failOn.isEmpty() && !isOrElseThrow && ProgrammingErrors.includes(failure))
+                        ? " has thrown a programming error"
+                        : " has thrown an exception that failOn does not list";
         Throwable ofStep = findStepException(failure);
         if (ofStep != null && isBug(ofStep)) {
             StoredRecord step = Objects.requireNonNull(stepExceptions.get(ofStep));
@@ -117,8 +126,7 @@ public final class Bugs {
         if (child != null) {
             throw execution.blockUntilReplayed(child.text(), failure);
         }
-        boolean failsOnTimeout = failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException;
-        if (!failsOnTimeout) {
+        if (!isOrElseThrow || execution.needsCompensation()) {
             throw execution.blockAsMisfit("its body" + hasThrown + describeOmittedFields(), failure);
         }
     }

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.FencedException;
@@ -92,6 +93,7 @@ public final class Execution {
     public final Continuation continuation = new Continuation(this);
     private final RunEnding ending;
     final StepOrder order = new StepOrder(this);
+    private final UnrepeatableCalls unrepeatable = new UnrepeatableCalls(this);
 
     // The progress of the body.
 
@@ -134,6 +136,12 @@ public final class Execution {
             int position, Method method, @Nullable Object self, List<@Nullable Object> arguments) {
         /** The position of a step that a mock has answered, which has no record. */
         public static final int UNRECORDED = 0;
+
+        /** Returns the last argument of an undo method that takes the outcome of its step. */
+        public static Object outcome(Method undo, boolean hasReturned, @Nullable Object result) {
+            boolean takesFlag = undo.getParameterTypes()[undo.getParameterCount() - 1] == boolean.class;
+            return takesFlag ? hasReturned : Optional.ofNullable(result);
+        }
     }
 
     /** The result of a workflow body: its return value or its exception. */
@@ -179,7 +187,8 @@ public final class Execution {
     public @Nullable Outcome execute(@Nullable StoredRecord start) {
         CURRENT.set(this);
         Runnable leaveLog = served.logContext.enter(run, background);
-        try {
+        AttemptMark.Binding observed = AttemptMark.observe(unrepeatable);
+        try (observed) {
             waits.openMailbox();
             loadHistory(start);
             ResumptionLimits.check(this);
@@ -259,7 +268,8 @@ public final class Execution {
         onlyReplays = true;
         history = new Replay(saved);
         continuation.consumePreamble(history);
-        try {
+        AttemptMark.Binding observed = AttemptMark.observe(unrepeatable);
+        try (observed) {
             ending.end(runBody());
             throw new IllegalStateException("a replay has written the end of its run");
         } catch (Halt stop) {
@@ -632,8 +642,8 @@ public final class Execution {
     /** Writes a record, stores a reason with the run, and learns whether cancellation was requested. */
     StoredRecord write(StoredRecord record, String reason) {
         beforeWrite(record.index());
-        // The record of an atomic step must not be written later, without the step's changes.
-        unwritten = AtomicUnit.current() == null ? record : null;
+        // The record of an atomic step must not be written later, without its changes; nor that of a rejected call.
+        unwritten = AtomicUnit.current() == null && record.kind() != Kind.BEGIN ? record : null;
         RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
         cancelled = accessStore(() -> engine.store().record(run, record, state, reason));
         unwritten = null;
@@ -718,7 +728,7 @@ public final class Execution {
 
     /** Blocks the run until an operator acts. */
     public Halt block(String reason, @Nullable Throwable cause) {
-        return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
+        return halt(RunState.BLOCKED, now(), BlockNotice.reason(reason, cause), cause);
     }
 
     /**
@@ -727,7 +737,7 @@ public final class Execution {
      * no progress for long, because its own body may fill the heap.
      */
     Halt blockForHeap(OutOfMemoryError error) {
-        StoredRecord first = history.sameBlock(describe(RunReason.NO_HEAP, error));
+        StoredRecord first = history.sameBlock(BlockNotice.reason(RunReason.NO_HEAP, error));
         return first != null && (hasEnteredStep ? unwritten == null : now() - first.time() > MAX_HEAP_BLOCK_MILLIS)
                 ? block("it has thrown an error", error)
                 : blockUntilReplayed(RunReason.NO_HEAP, error);
@@ -743,18 +753,10 @@ public final class Execution {
      * time for which the run has already been blocked, limited by a minimum and a maximum.
      */
     Halt blockUntilReplayed(String problem, @Nullable Throwable cause) {
-        String reason = describe(problem, cause);
+        String reason = BlockNotice.reason(problem, cause);
         StoredRecord first = history.sameBlock(reason);
         long delay = Math.max(MIN_MISFIT_DELAY_MILLIS, first == null ? 0 : now() - first.time());
         return halt(RunState.BLOCKED, now() + Math.min(delay, MAX_MISFIT_DELAY_MILLIS), reason, cause);
-    }
-
-    /**
-     * Returns the reason to store. It names only the class of the cause, because the cause's message may hold
-     * application data.
-     */
-    private static String describe(String reason, @Nullable Throwable cause) {
-        return (cause == null ? reason : reason + " (" + cause.getClass().getName() + ")").replace('\0', ' ');
     }
 
     /** Halts the execution and frees its thread; the run resumes at the due time. */

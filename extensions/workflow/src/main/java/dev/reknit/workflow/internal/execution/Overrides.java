@@ -71,10 +71,12 @@ public final class Overrides {
         List<Class<?>> plain = List.of(step.getParameterTypes());
         List<Class<?>> withResult = new ArrayList<>(plain);
         withResult.add(Optional.class);
+        List<Class<?>> withFlag = new ArrayList<>(plain);
+        withFlag.add(boolean.class);
         return Stream.of(step.getDeclaringClass().getDeclaredMethods())
                 .filter(each -> each.getName().equals(name)
                         && !each.isBridge()
-                        && List.of(plain, withResult).contains(List.of(each.getParameterTypes())))
+                        && List.of(plain, withResult, withFlag).contains(List.of(each.getParameterTypes())))
                 .filter(each -> isStep(each) || Modifier.isAbstract(each.getModifiers()))
                 .max(Comparator.comparingInt(Method::getParameterCount));
     }

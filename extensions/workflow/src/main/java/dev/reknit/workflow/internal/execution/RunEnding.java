@@ -138,7 +138,9 @@ public final class RunEnding {
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));
         if (execution.background) {
-            engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
+            boolean isDeclared = execution.workflow.workflow().failOn().length > 0;
+            WorkflowCode code = isDeclared ? WorkflowCode.WORKFLOW_FAILED_AS_DECLARED : WorkflowCode.WORKFLOW_FAILED;
+            engine.publish(code.with(run.name(), run.key(), reason), isDeclared ? null : failure);
         }
     }
 
@@ -307,6 +309,9 @@ public final class RunEnding {
         String misuse = cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "";
         if (reason.startsWith(RunReason.NO_HEAP)) {
             return "is blocked: " + reason + ". It continues by itself";
+        }
+        if (new RunReason(reason).isInDoubt()) {
+            return "is blocked: " + reason + ". Complete the step with reknit runs if it has, or else retry it";
         }
         String remedy = new RunReason(reason).isMisfit()
                 ? ". It continues by itself once its code is restored or fixed"

@@ -66,9 +66,6 @@ public interface RunOwner {
     /** Logs a failure of the store. */
     void report(Throwable failure);
 
-    /** Returns true once for each step, so that a warning about it is not repeated. */
-    boolean isFirstWarning(Operation step);
-
     /** Sleeps for the given time or less; in real time, a signal ends the sleep. Returns whether there was a signal. */
     boolean sleep(long millis, Semaphore signals) throws InterruptedException;
 

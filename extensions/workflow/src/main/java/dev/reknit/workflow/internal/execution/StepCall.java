@@ -2,7 +2,6 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.TimeoutException;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -15,24 +14,26 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.CommitFailures;
+import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.values.ArgumentChanges;
 import dev.reknit.workflow.internal.values.FailureReport;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Fingerprint;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,11 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A plain step is recorded after it has run, so a crash in between repeats it. An atomic step writes its result in
- * the transaction of its attempt, so its changes and its record commit together or not at all.
+ * the transaction of its attempt, so its changes and its record commit together or not at all. Neither is repeated
+ * after a crash once it has begun one of the {@link UnrepeatableCalls}.
  *
  * <p>The payload of each attempt and outcome begins with the {@link Fingerprint} of the arguments, by which a replay
- * recognizes the call.
+ * recognizes the call. The {@link ArgumentChanges} since the first attempt follow.
  */
 public final class StepCall implements DurableAttempts {
     /**
@@ -65,10 +67,16 @@ public final class StepCall implements DurableAttempts {
     private final @Nullable Object self;
     private final @Nullable Object[] arguments;
 
-    /** Copies of the arguments from before the step, followed by its result if the undo method takes that. */
+    /** Copies of the arguments from before the step, followed by its outcome if the undo method takes that. */
     private final List<@Nullable Object> undoArguments = new ArrayList<>();
 
     private final Fingerprint fingerprint;
+
+    /** Whether the step is declared idempotent, and so may be repeated whatever it calls. */
+    private final boolean isIdempotent;
+
+    /** The arguments as they were before the step; null if it is only replayed, and has not changed them. */
+    private @Nullable ArgumentChanges changes;
 
     /** The position of the step in its run. The undo method of step n has the position -n. */
     private final int position;
@@ -83,6 +91,12 @@ public final class StepCall implements DurableAttempts {
      * Serializes the recording of the outcome with atomic attempts, which a timeout or hedge may run on other threads.
      */
     private final ReentrantLock lock = new ReentrantLock();
+
+    /** Serializes the records with {@link #recordBegin}, for which the holder of {@link #lock} may be waiting. */
+    private final ReentrantLock recordLock = new ReentrantLock();
+
+    /** Whether the latest record of this call is a {@code BEGIN} record of this execution. */
+    private volatile boolean hasBeginRecord;
 
     /** The durable record that ends this call, whether replayed or new; null until there is one. */
     private volatile @Nullable StoredRecord outcome;
@@ -107,7 +121,13 @@ public final class StepCall implements DurableAttempts {
     /** What the latest attempt has thrown; null if it has returned, or is still running. */
     private volatile @Nullable Throwable attemptFailure;
 
-    public StepCall(Execution execution, Operation operation, @Nullable Object self, @Nullable Object[] arguments) {
+    public StepCall(
+            Execution execution,
+            Operation operation,
+            @Nullable Object self,
+            @Nullable Object[] arguments,
+            boolean isIdempotent) {
+        this.isIdempotent = isIdempotent;
         this.execution = execution;
         this.operation = operation;
         this.self = self;
@@ -138,6 +158,12 @@ public final class StepCall implements DurableAttempts {
         return step.execution.run.id() + "-" + Math.abs(step.position);
     }
 
+    /** Returns the step of an execution that this thread is in; null if there is none. */
+    static @Nullable StepCall current(Execution of) {
+        StepCall step = CURRENT.get();
+        return step != null && step.execution == of ? step : null;
+    }
+
     /** Implements {@link dev.reknit.workflow.Workflows#isCancelled}. */
     public static boolean isCurrentUnwanted() {
         StepCall step = CURRENT.get();
@@ -163,25 +189,40 @@ public final class StepCall implements DurableAttempts {
      * failed attempts, and then perhaps an outcome.
      */
     public boolean begin() {
-        long due = 0;
         boolean hasUnsavedResult = false;
+        StoredRecord attempt = null;
+        StoredRecord begun = null;
         for (StoredRecord record = replayNext(); record != null; record = replayNext()) {
-            if (record.kind() == Kind.ATTEMPT) {
+            begun = record.kind() == Kind.BEGIN ? record : null;
+            if (begun != null) {
+                continue;
+            } else if (record.kind() == Kind.ATTEMPT) {
                 countFailedAttempt(record);
-                due = nextAttemptDue(record);
+                attempt = record;
             } else if (record.kind() == Kind.UNSAVED && isUnsavedStepRetried()) {
                 hasUnsavedResult = true;
             } else {
                 outcome = record;
+                repeatChanges(record);
                 return false;
             }
         }
         // An operator's retry repeats only the steps that had a bug. The others keep their outcome.
         if (outcomeBeforeRetry != null && !isBug(outcomeBeforeRetry)) {
             outcome = execution.append(execution.copy(outcomeBeforeRetry));
+            repeatChanges(outcomeBeforeRetry);
             return false;
         }
         execution.bugs.noteUnfinished(this);
+        if (begun != null) {
+            blockUnlessDecided(begun);
+        }
+        changes = readArguments();
+        long due = 0;
+        if (attempt != null) {
+            repeatChanges(attempt);
+            due = nextAttemptDue(attempt);
+        }
         // The last case is a crash during the step, which has left no record.
         boolean mayHaveRunBefore =
                 hasUnsavedResult || failedAttempts > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep();
@@ -193,7 +234,46 @@ public final class StepCall implements DurableAttempts {
     }
 
     private @Nullable StoredRecord replayNext() {
-        return execution.replay(position, operation.stepName(), fingerprint);
+        // The arguments of an undo method are those of its step, and it may have gained a parameter for the outcome.
+        return execution.replay(position, operation.stepName(), isUndoCall() ? null : fingerprint);
+    }
+
+    /** Blocks a run whose history ends with a {@code BEGIN} record, unless an operator has answered that block. */
+    private void blockUnlessDecided(StoredRecord begun) {
+        execution.haltIfOnlyReplaying(); // The step may be executing.
+        byte[] name = Arrays.copyOfRange(begun.payload(), Fingerprint.BYTES, begun.payload().length);
+        String reason = RunReason.IN_DOUBT + "the step " + operation.stepName() + " was interrupted after it had begun "
+                + new String(name, StandardCharsets.UTF_8);
+        boolean isRetried = execution.isRetried() && execution.history().sameBlock(reason) != null;
+        if (!isRetried && !isIdempotent && !execution.isCancelled()) {
+            throw execution.block(reason, null);
+        }
+    }
+
+    private ArgumentChanges readArguments() {
+        List<Object> receivers = Stream.concat(
+                        Stream.of(execution.served.receiver, operation.method.getDeclaringClass()),
+                        Stream.ofNullable(self))
+                .toList();
+        return new ArgumentChanges(isUndoCall() ? new Object[0] : arguments, operation.values, receivers);
+    }
+
+    /** Changes the arguments as the step had done when it wrote a record. */
+    private void repeatChanges(StoredRecord record) {
+        byte[] recorded = record.changes();
+        if (recorded.length == 0) {
+            return;
+        }
+        String failed = "the changes of " + operation.stepName() + " to its arguments cannot be repeated";
+        String problem;
+        try {
+            problem = (changes != null ? changes : readArguments()).apply(recorded);
+        } catch (RuntimeException unreadable) {
+            throw execution.blockAsMisfit(failed, unreadable);
+        }
+        if (problem != null) {
+            throw execution.blockAsMisfit(failed + ": " + problem, null);
+        }
     }
 
     /**
@@ -210,7 +290,7 @@ public final class StepCall implements DurableAttempts {
 
     private boolean isBug(StoredRecord record) {
         return record.kind() == Kind.FAILURE
-                && execution.bugs.isBug((Throwable) Objects.requireNonNull(decode(record)));
+                && execution.bugs.isRepeatedByRetry(position, (Throwable) Objects.requireNonNull(decode(record)));
     }
 
     private void countFailedAttempt(StoredRecord attempt) {
@@ -235,7 +315,7 @@ public final class StepCall implements DurableAttempts {
     private Halt cancel(StoredRecord record) {
         execution.bugs.noteUnfinished(null);
         if (record.attempt() > 0) { // In a CANCEL record, this means that the step may have had an effect.
-            registerUndo(null);
+            registerUndo(/* hasReturned= */ false, null);
         }
         return execution.cancel();
     }
@@ -260,6 +340,24 @@ public final class StepCall implements DurableAttempts {
             throw failure;
         } finally {
             CURRENT.set(before);
+        }
+    }
+
+    boolean needsBeginRecord() {
+        return !isIdempotent && outcome == null && (!hasBeginRecord || execution.hasHalted());
+    }
+
+    /** Records that an attempt is about to make a call that must not be repeated. Any thread may call it. */
+    void recordBegin(String call) {
+        recordLock.lock();
+        try {
+            if (needsBeginRecord()) {
+                execution.rethrowHalt();
+                execution.append(plainRecord(Kind.BEGIN, null, call.getBytes(StandardCharsets.UTF_8)));
+                hasBeginRecord = true;
+            }
+        } finally {
+            recordLock.unlock();
         }
     }
 
@@ -369,7 +467,13 @@ public final class StepCall implements DurableAttempts {
             if (outcome == null) {
                 execution.haltUnlessRecordable(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
-                countFailedAttempt(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
+                recordLock.lock();
+                try {
+                    countFailedAttempt(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
+                    hasBeginRecord = false;
+                } finally {
+                    recordLock.unlock();
+                }
                 awaitAttempt(due, /* mayHaveActed= */ true);
             }
         } finally {
@@ -394,7 +498,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     private static long nextAttemptDue(StoredRecord attempt) {
-        return ByteBuffer.wrap(attempt.payload()).getLong(Fingerprint.BYTES);
+        return ByteBuffer.wrap(attempt.payload()).getLong(attempt.valueOffset());
     }
 
     // ---- Recording and delivering the outcome
@@ -405,6 +509,7 @@ public final class StepCall implements DurableAttempts {
         execution.leaveStep();
         execution.setStep(null);
         lock.lock();
+        recordLock.lock();
         try {
             execution.rethrowHalt();
             if (outcome == null && failure == null) {
@@ -412,10 +517,10 @@ public final class StepCall implements DurableAttempts {
             } else if (outcome == null && failure != null) {
                 outcome = appendFailure(failure);
             }
-            warnIfArgumentsChanged();
         } catch (RuntimeException unrecorded) {
             throw execution.block("the outcome of " + operation.stepName() + " cannot be recorded", unrecorded);
         } finally {
+            recordLock.unlock();
             lock.unlock();
         }
     }
@@ -440,14 +545,6 @@ public final class StepCall implements DurableAttempts {
             throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
         }
         return execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
-    }
-
-    /** Warns once for each step that changes its arguments, since a replay does not repeat that change. */
-    private void warnIfArgumentsChanged() {
-        if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.isFirstWarning(operation)) {
-            Environment.current()
-                    .publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(execution.run.name(), operation.stepName()));
-        }
     }
 
     BlockedStep describe() {
@@ -486,12 +583,17 @@ public final class StepCall implements DurableAttempts {
         try {
             return record(Kind.RESULT, null, operation.values.encode(isUndoCall() ? null : value));
         } catch (RuntimeException unsaveable) {
-            return record(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
+            return plainRecord(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
         }
     }
 
-    /** Creates a record of the current attempt, and puts the fingerprint before its payload. */
     private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
+        return plainRecord(kind, failure, payload)
+                .withChanges(Objects.requireNonNull(changes).encode());
+    }
+
+    /** Creates a record of the current attempt, and puts the fingerprint before its payload. */
+    private StoredRecord plainRecord(Kind kind, @Nullable Throwable failure, byte[] payload) {
         return execution.record(
                 position, kind, operation.stepName(), failedAttempts + 1, failure, fingerprint.followedBy(payload));
     }
@@ -510,7 +612,7 @@ public final class StepCall implements DurableAttempts {
         }
         Object value = decode(record);
         if (record.kind() == Kind.UNSAVED) {
-            registerUndo(null);
+            registerUndo(/* hasReturned= */ true, null);
             // Each replay blocks the run here again, so a cancellation has to take effect before that.
             execution.haltIfCancelled();
             execution.bugs.noteUnfinished(this);
@@ -518,7 +620,7 @@ public final class StepCall implements DurableAttempts {
         }
         if (record.kind() == Kind.FAILURE) {
             if (!operation.atomic) { // Without a rollback, a failed step may have had an effect.
-                registerUndo(null);
+                registerUndo(/* hasReturned= */ false, null);
             }
             Throwable failure = (Throwable) Objects.requireNonNull(value);
             execution.bugs.noteFailed(describe());
@@ -527,10 +629,10 @@ public final class StepCall implements DurableAttempts {
         }
         // The step has returned. After a ROLLBACK record, it has no effect to compensate.
         if (record.kind() == Kind.RESULT && undo != null) {
-            registerUndo(decode(record)); // A second copy, which the body cannot change.
+            registerUndo(/* hasReturned= */ true, decode(record)); // A second copy, which the body cannot change.
         }
         // The result may have a set or map that changes the order of later calls.
-        execution.order.noteReceived(operation.values, record, Fingerprint.BYTES);
+        execution.order.noteReceived(operation.values, record, record.valueOffset());
         execution.continueAfterStep(record, null);
         return value;
     }
@@ -539,9 +641,9 @@ public final class StepCall implements DurableAttempts {
         try {
             if (record.kind() == Kind.FAILURE) {
                 return Failures.decode(
-                        record.payload(), Fingerprint.BYTES, operation.values, operation.method.getDeclaringClass());
+                        record.payload(), record.valueOffset(), operation.values, operation.method.getDeclaringClass());
             }
-            Object value = operation.values.decode(record.payload(), Fingerprint.BYTES);
+            Object value = operation.values.decode(record.payload(), record.valueOffset());
             Class<?> type = operation.method.getReturnType();
             if (record.kind() == Kind.UNSAVED || type == void.class) {
                 return value;
@@ -555,10 +657,10 @@ public final class StepCall implements DurableAttempts {
         }
     }
 
-    private void registerUndo(@Nullable Object result) {
+    private void registerUndo(boolean hasReturned, @Nullable Object result) {
         if (undo != null) {
             if (undo.getParameterCount() > arguments.length) {
-                undoArguments.add(Optional.ofNullable(result));
+                undoArguments.add(Execution.Undo.outcome(undo, hasReturned, result));
             }
             execution.undos.push(new Execution.Undo(position, undo, self, undoArguments));
         }

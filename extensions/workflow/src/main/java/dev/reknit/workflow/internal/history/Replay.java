@@ -131,6 +131,11 @@ public final class Replay {
                 .orElse(null);
     }
 
+    /** Returns whether an operator has retried the step at a position. */
+    public boolean isRetried(int position) {
+        return stored.stream().anyMatch(each -> each.kind() == Kind.RETRY && each.position() == position);
+    }
+
     /** Returns whether all stored records have been replayed. */
     public boolean isOver() {
         return peek() == null;
@@ -289,9 +294,10 @@ public final class Replay {
         return record.kind() == Kind.RESULT || record.kind() == Kind.ROLLBACK || record.kind() == Kind.FAILURE;
     }
 
-    /** Returns whether a record is a failed attempt or the outcome of a step, and not of a compensation. */
+    /** Returns whether a record belongs to the call of a step, and not of an undo method. */
     private static boolean isOfStep(StoredRecord record) {
-        return record.position() > 0 && (isOutcome(record) || record.kind() == Kind.ATTEMPT);
+        return record.position() > 0
+                && (isOutcome(record) || record.kind() == Kind.ATTEMPT || record.kind() == Kind.BEGIN);
     }
 
     private static boolean isOfCall(StoredRecord record, String name, Fingerprint arguments) {

@@ -9,7 +9,6 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.WaitRecords;
-import dev.reknit.workflow.internal.values.Fingerprint;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +39,7 @@ public final class RecordedValues {
         return switch (record.kind()) {
             case START -> 0;
             case PATCH -> record.name().equals(CONTINUATION) ? CONTINUATION_HEADER_BYTES : NO_VALUE;
-            case RESULT, ROLLBACK -> record.position() > 0 ? Fingerprint.BYTES : NO_VALUE;
+            case RESULT, ROLLBACK -> record.position() > 0 ? record.valueOffset() : NO_VALUE;
             case MESSAGE ->
                 record.name().equals(StoredRun.RECEIVING + Message.INTERNAL)
                         ? offsetOfChildResult(record.payload())

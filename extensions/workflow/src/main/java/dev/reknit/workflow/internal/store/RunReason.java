@@ -50,6 +50,9 @@ public record RunReason(String text) {
     /** Begins the reason of a run that has met a full heap outside of its steps. */
     public static final String NO_HEAP = "the heap was exhausted";
 
+    /** Begins the reason of a run whose step was interrupted after it had begun a call that must not be repeated. */
+    public static final String IN_DOUBT = "a call that is not idempotent may have taken effect: ";
+
     /** Begins and ends a mark. */
     public static final String MARK_DELIMITER = "\u001f";
 
@@ -126,6 +129,10 @@ public record RunReason(String text) {
     /** Returns whether the run is blocked because its code does not fit its history in any way. */
     public boolean isMisfit() {
         return text.startsWith(MISFIT) || text.startsWith(MISMATCH);
+    }
+
+    public boolean isInDoubt() {
+        return text.startsWith(IN_DOUBT);
     }
 
     public boolean isBlockedByChild() {

@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -141,11 +140,11 @@ public final class MockedSteps implements TestSupport.Mocks {
         }
     }
 
-    /** An undo method takes the arguments of its step, and may take its result as a further one. */
+    /** An undo method takes the arguments of its step, and may take its outcome as a further one. */
     private void registerUndo(Object mock, Method undo, @Nullable Object[] arguments, Outcome outcome) {
         List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
         if (undo.getParameterCount() > arguments.length) {
-            values.add(Optional.ofNullable(outcome.value()));
+            values.add(Undo.outcome(undo, outcome.failure() == null, outcome.value()));
         }
         execution.undos.push(new Undo(Undo.UNRECORDED, undo, mock, values));
     }

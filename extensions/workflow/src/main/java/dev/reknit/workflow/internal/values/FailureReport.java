@@ -51,8 +51,8 @@ public record FailureReport(String type, @Nullable String message, String trace)
     public static @Nullable FailureReport in(StoredRecord record) {
         // A step's payload begins with the fingerprint of its arguments; that of an attempt also has a due time.
         int from = switch (record.kind()) {
-            case FAILURE -> Fingerprint.BYTES;
-            case ATTEMPT -> Fingerprint.BYTES + Long.BYTES;
+            case FAILURE -> record.valueOffset();
+            case ATTEMPT -> record.valueOffset() + Long.BYTES;
             case UNDO, END, BLOCK -> 0;
             default -> NO_REPORT;
         };
@@ -133,7 +133,7 @@ public record FailureReport(String type, @Nullable String message, String trace)
 
     /** Returns the names of the fields that the recorded exception of a step lacks. */
     public static String omittedIn(StoredRecord failure) {
-        Object[] parts = Values.PLAIN.decodeArray(failure.payload(), Fingerprint.BYTES);
+        Object[] parts = Values.PLAIN.decodeArray(failure.payload(), failure.valueOffset());
         return parts.length > OMITTED ? (String) parts[OMITTED] : "";
     }
 

@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.ArraySerializer;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.workflow.internal.StoredRecord;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param fields a hash of the names of their fields, or of the versions of their codecs
  */
 public record Fingerprint(long value, int classes, int fields) {
-    public static final int BYTES = 16;
+    public static final int BYTES = StoredRecord.FINGERPRINT_BYTES;
 
     private static final int MAX_DEPTH = 32;
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -96,13 +97,13 @@ public record Fingerprint(long value, int classes, int fields) {
                 .array();
     }
 
-    private static long mix(long hash, long next) {
+    static long mix(long hash, long next) {
         long mixed = (hash + 1) * 0x9E3779B97F4A7C15L + next;
         mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
         return mixed ^ (mixed >>> 27);
     }
 
-    private static long hashText(String text) {
+    static long hashText(String text) {
         return text.chars().asLongStream().reduce(1, Fingerprint::mix);
     }
 

@@ -104,6 +104,11 @@ final class TableOrder implements UnaryOperator<Object> {
         return keys != null && keys.size() > 1 && !isLinked(object) && dependsOnProcess(object, keys);
     }
 
+    /** Returns whether an object is a hash table without an order of its own. */
+    static boolean isHashed(Object object) {
+        return keysOf(object) != null && !isLinked(object);
+    }
+
     /** Returns the keys of a hash table of the JDK, or of its tracked subclass; null for any other object. */
     private static @Nullable Collection<?> keysOf(Object object) {
         if (object instanceof Saveable) { // A woven subclass, whose own fields a linked copy would lose.

@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateNode;
 import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.journal.WorkflowHooks;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.lang.reflect.Method;
@@ -47,6 +48,8 @@ public final class Values {
     private static final CallShape VALUE =
             CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
 
+    private static final CallEncoding.Known NONE_EXISTS = (object, number) -> false;
+
     /** Whether the current thread executes a body whose decoding keeps the order. {@code StepOrder} sets it once. */
     private static volatile BooleanSupplier threadKeepsOrder = () -> false;
 
@@ -56,7 +59,7 @@ public final class Values {
     /** Whether a declared type names a table such as {@code ConcurrentHashMap}, which no linked one can replace. */
     private final boolean declaresUnlinked;
 
-    private final Map<Class<?>, Values> ofExceptions = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Values> extended = new ConcurrentHashMap<>();
     private volatile boolean hasWarnedOfOrder;
 
     /** Encodes only the JDK's types, so it needs no class of the application. */
@@ -86,10 +89,10 @@ public final class Values {
         threadKeepsOrder = condition;
     }
 
-    /** Returns an encoding that also allows the types that the fields of an exception declare. */
-    Values within(Class<?> exception) {
-        return ofExceptions.computeIfAbsent(
-                exception, any -> new Values(loader, Stream.concat(declared.stream(), Stream.of(exception))));
+    /** Returns an encoding that also allows a class, such as an exception, and the types that its fields declare. */
+    Values within(Class<?> type) {
+        return extended.computeIfAbsent(
+                type, any -> new Values(loader, Stream.concat(declared.stream(), Stream.of(type))));
     }
 
     public byte[] encode(@Nullable Object value) {
@@ -102,7 +105,7 @@ public final class Values {
             return new byte[0];
         }
         TableOrder order = new TableOrder(declaresUnlinked);
-        byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
+        byte[] bytes = write(value, NONE_EXISTS, each -> order.apply(substitute.apply(each)));
         if (order.mayBeLost() && !hasWarnedOfOrder && hasUnorderedTable(bytes, 0, /* keepsOrder= */ true)) {
             hasWarnedOfOrder = true;
             String names = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
@@ -120,7 +123,7 @@ public final class Values {
         AtomicBoolean found = new AtomicBoolean();
         try {
             // Encodes the value again only to visit each of its objects.
-            write(Objects.requireNonNull(decode(bytes, from, keepsOrder)), each -> {
+            write(Objects.requireNonNull(decode(bytes, from, keepsOrder, Map.of())), NONE_EXISTS, each -> {
                 found.compareAndSet(false, TableOrder.isUnordered(each));
                 return each;
             });
@@ -130,12 +133,22 @@ public final class Values {
         return found.get();
     }
 
-    private byte[] write(Object value, UnaryOperator<Object> substitute) {
+    /** Encodes an array without the objects that will exist when it is decoded. */
+    byte[] encodeBeside(Object[] value, CallEncoding.Known existing) {
+        return write(value, existing, new TableOrder(declaresUnlinked));
+    }
+
+    /** Reverses {@link #encodeBeside}, given the omitted objects by their numbers. */
+    Object[] decodeBeside(byte[] bytes, Map<Integer, Object> existing) {
+        return (Object[]) Objects.requireNonNull(decode(bytes, 0, threadKeepsOrder.getAsBoolean(), existing));
+    }
+
+    private byte[] write(Object value, CallEncoding.Known existing, UnaryOperator<Object> substitute) {
         ClassTable classes = new ClassTable();
         classes.allow(types);
         CallEncoding encoding = new CallEncoding(classes);
         encoding.begin().putReference(value);
-        int length = encoding.end(/* known= */ (object, number) -> false, substitute);
+        int length = encoding.end(existing, substitute);
         if (length > MAX_BYTES) {
             throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES
                     + "; store it elsewhere, and use its key");
@@ -149,10 +162,10 @@ public final class Values {
     }
 
     public @Nullable Object decode(byte[] bytes, int from) {
-        return decode(bytes, from, threadKeepsOrder.getAsBoolean());
+        return decode(bytes, from, threadKeepsOrder.getAsBoolean(), Map.of());
     }
 
-    private @Nullable Object decode(byte[] bytes, int from, boolean keepsOrder) {
+    private @Nullable Object decode(byte[] bytes, int from, boolean keepsOrder, Map<Integer, Object> existing) {
         if (from == bytes.length) {
             return null;
         }
@@ -162,16 +175,22 @@ public final class Values {
         // Woven constructors of Java records read this setting of the thread.
         boolean before = WorkflowHooks.keepOrder(keepsOrder);
         try {
-            return decoding.arguments(
-                            bytes,
-                            valueOffset,
-                            bytes.length,
-                            /* stored= */ VALUE,
-                            /* today= */ VALUE,
-                            /* existing= */ Map.of())[0];
+            Object value = decoding.arguments(
+                            bytes, valueOffset, bytes.length, /* stored= */ VALUE, /* today= */ VALUE, existing)[0];
+            List<Difference> renames = decoding.renames();
+            if (!renames.isEmpty()) {
+                throw new Loss(renames.get(0).text() + " Otherwise keep the old field while runs need it");
+            }
+            return value;
         } finally {
             WorkflowHooks.keepOrder(before);
         }
+    }
+
+    /** Returns the descriptions of the classes in an encoded value. */
+    public static byte[] classesIn(byte[] bytes) {
+        return Arrays.copyOfRange(
+                bytes, Integer.BYTES, Integer.BYTES + ByteBuffer.wrap(bytes).getInt());
     }
 
     /** Reads a value without its classes into an empty tree, which then resolves the references of the result. */
@@ -216,6 +235,15 @@ public final class Values {
      */
     public static String problemOfResult(RuntimeException failure) {
         return String.valueOf(failure.getMessage()).replaceFirst("^An argument (.*); pass data$", "it $1; return data");
+    }
+
+    /** Reports that decoding would lose a recorded value. The message names only classes and fields. */
+    public static final class Loss extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        private Loss(String message) {
+            super(message);
+        }
     }
 
     /** Returns a deep copy, or the value itself if it is not data. */

@@ -130,6 +130,10 @@ public final class CheckReport {
                 .toList();
     }
 
+    public boolean contains(Difference difference) {
+        return items.containsKey(difference.name());
+    }
+
     public boolean passes() {
         return items.values().stream().noneMatch(Item::fails);
     }

@@ -1,0 +1,53 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.SavedRuns;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.runtime.durable.check.CheckReport;
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunStore.Address;
+import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.values.Values;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds renamed fields in the values of unfinished runs and in unread messages, for {@code reknit check}. */
+record RunsCheck(ClassLoader build, CheckReport report) {
+    /** Checks an unshared store. It is read twice, so that the values of ended runs are not retained. */
+    void check(StoreView view, StorePlace place) {
+        Holdings holdings = Holdings.of(view);
+        Set<Address> open = unfinished(new SavedRuns(view, holdings, place));
+        if (!open.isEmpty()) {
+            check(
+                    SavedRuns.withValues(view, holdings, place, (name, key) -> open.contains(new Address(name, key))),
+                    open);
+        }
+    }
+
+    void check(RunReader runs) {
+        check(runs, unfinished(runs));
+    }
+
+    private void check(RunReader runs, Set<Address> open) {
+        open.stream()
+                .flatMap(each -> Stream.concat(
+                        runs.values(each.name(), each.key()).stream().map(RunReader.Recorded::value),
+                        runs.pending(each.name(), each.key(), true).stream().map(RunReader.Pending::value)))
+                .filter(each -> each.length > 0)
+                .map(each -> ByteBuffer.wrap(Values.classesIn(each)))
+                .distinct()
+                .forEach(each -> CallDecoding.renames(each.array(), build).forEach(report::add));
+    }
+
+    private static Set<Address> unfinished(RunReader runs) {
+        Set<Address> open = new HashSet<>(runs.recipients());
+        RunViews.all(runs)
+                .filter(each -> !each.state().hasEnded())
+                .forEach(each -> open.add(new Address(each.name(), each.key())));
+        return open;
+    }
+}

@@ -1,0 +1,322 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.FormerNames;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.codecs.JdkCodecs;
+import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.TypeRules;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data that the arguments of a step lead to, as it is before the step. Each object has a <em>label</em>, a hash of
+ * its path from the arguments, by which a replay in another process finds it. A path consists of field names, indexes,
+ * and the keys of hash tables, so it does not depend on the order of such a table.
+ *
+ * <p>Services are not followed: beans, ephemeral and durable objects, the step's receivers, and the unwoven objects in
+ * their fields.
+ */
+final class ArgumentParts {
+    private static final Object[] NONE = {};
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            boolean isCode = isCode(type);
+            return Failures.fields(
+                            type,
+                            each -> isCode ? !isEnclosingInstance(type, each) : !FieldsSerializer.isDropped(each, type))
+                    .stream()
+                    .sorted(Comparator.comparing(ArgumentParts::firstName))
+                    .toList();
+        }
+    };
+
+    final Map<Object, Long> labels = new IdentityHashMap<>(4);
+
+    /** Each cell follows the one through which its object was reached. */
+    final List<Cell> cells = new ArrayList<>();
+
+    /** A hash of the name of each field that was read. */
+    final Set<Integer> fields = new HashSet<>();
+
+    private final Values values;
+    private final List<Object> receivers;
+    private final List<Part> found = new ArrayList<>();
+    private @Nullable Map<Object, Object> services;
+
+    /** An object that is <em>captured</em> if its path leads through a lambda or an anonymous class. */
+    record Part(Object object, long label, boolean isCaptured) {}
+
+    /**
+     * A field, the contents of a container, or the value of a mutable JDK object.
+     *
+     * @param field null unless the cell is one
+     * @param hash of the values in {@code before}, without the objects that have cells of their own
+     */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    record Cell(
+            Part holder,
+            long label,
+            @Nullable Field field,
+            Supplier<@Nullable Object[]> read,
+            Consumer<@Nullable Object[]> write,
+            @Nullable Object[] before,
+            Supplier<Long> hash) {}
+
+    ArgumentParts(@Nullable Object[] arguments, Values values, List<Object> receivers) {
+        this.values = values;
+        this.receivers = receivers;
+        for (int i = 0; i < arguments.length; i++) {
+            reach(arguments[i], i + 1, /* isCaptured= */ false);
+        }
+        for (int i = 0; i < found.size(); i++) {
+            try {
+                examine(found.get(i));
+            } catch (RuntimeException | LinkageError unreadable) {
+                // Data of the body can be read. This is a service that another thread changes, or that loads lazily.
+            }
+        }
+    }
+
+    /** Returns an encoding that also allows the unwoven classes among the arguments, which may not be declared. */
+    Values encoding() {
+        return cells.stream()
+                .filter(each -> each.field != null)
+                .<Class<?>>map(each -> each.holder.object.getClass())
+                .distinct()
+                .filter(each -> CapturableTypes.isLibrary(each) && !isCode(each))
+                .reduce(values, Values::within, (one, other) -> other);
+    }
+
+    private void reach(@Nullable Object object, long label, boolean isCaptured) {
+        if (object != null && !Serializers.isInline(object) && labels.putIfAbsent(object, label) == null) {
+            found.add(new Part(object, label, isCaptured));
+        }
+    }
+
+    @SuppressWarnings("unchecked") // A container gets back only what the step has put into it.
+    private void examine(Part part) {
+        Object object = part.object;
+        Class<?> type = object.getClass();
+        boolean isContainer = object instanceof Collection<?> || object instanceof Map<?, ?>;
+        if (SaveableSerializer.isInjected(object) || type.isAnnotationPresent(Checkpointed.class)) {
+            return;
+        }
+        if (hasFields(object, isContainer)) {
+            examineFields(new Part(object, part.label, part.isCaptured || isCode(type)));
+        }
+        if (object instanceof Map<?, ?> map) {
+            add(part, null, () -> entries(map), all -> refill((Map<@Nullable Object, @Nullable Object>) map, all));
+        } else if (object instanceof Collection<?> all) {
+            add(
+                    part,
+                    null,
+                    () -> inFixedOrder(all, all.toArray()),
+                    now -> refill((Collection<@Nullable Object>) all, now));
+        } else if (object instanceof Object[] array) {
+            add(part, null, array::clone, all -> System.arraycopy(all, 0, array, 0, array.length));
+        } else if (object instanceof AtomicReference<?> any) {
+            AtomicReference<@Nullable Object> reference = (AtomicReference<@Nullable Object>) any;
+            add(part, null, () -> one(reference.get()), all -> reference.set(all[0]));
+        } else if (object instanceof Map.Entry<?, ?> any && StateTypes.isPlatform(type)) {
+            Map.Entry<?, @Nullable Object> entry = (Map.Entry<?, @Nullable Object>) any;
+            add(
+                    part,
+                    null,
+                    () -> new @Nullable Object[] {entry.getKey(), entry.getValue()},
+                    all -> entry.setValue(all[1]));
+        } else if (object instanceof Optional<?> optional) {
+            reach(optional.orElse(null), Fingerprint.mix(part.label, 0), part.isCaptured);
+        } else if (StateTypes.isPlatform(type)) {
+            examineValue(part);
+        }
+    }
+
+    /** The fields of a library's collection are left out, since its contents are read through its interface. */
+    private boolean hasFields(Object object, boolean isContainer) {
+        Class<?> type = object.getClass();
+        if (StateTypes.isPlatform(type) || !CapturableTypes.isData(type)) {
+            return false;
+        }
+        if (type.isRecord() || isCode(type) || Serializers.isCollectionSubclass(type)) {
+            return true;
+        }
+        return object instanceof Saveable
+                ? receivers.stream().noneMatch(each -> each == object)
+                : !isContainer
+                        && CapturableTypes.hasLibraryState(type)
+                        && !services().containsKey(object);
+    }
+
+    private Map<Object, Object> services() {
+        if (services == null) {
+            services = new IdentityHashMap<>();
+            for (Object receiver : receivers) {
+                services.put(receiver, receiver);
+                for (Class<?> level :
+                        FieldsSerializer.levels(receiver instanceof Class<?> type ? type : receiver.getClass())) {
+                    for (Field each : level.getDeclaredFields()) {
+                        if ((Modifier.isStatic(each.getModifiers()) || level.isInstance(receiver))
+                                && each.trySetAccessible()) {
+                            services.put(Instances.get(each, receiver), receiver);
+                        }
+                    }
+                }
+            }
+        }
+        return services;
+    }
+
+    private void examineFields(Part part) {
+        for (Field each : FIELDS.get(part.object.getClass())) {
+            fields.add(firstName(each).hashCode());
+            add(
+                    part,
+                    each,
+                    () -> one(Instances.get(each, part.object)),
+                    all -> Instances.set(each, part.object, all[0]));
+        }
+    }
+
+    /** The cell of a primitive array, a date or the like is empty until the object changes, and then has a copy. */
+    private void examineValue(Part part) {
+        Object object = part.object;
+        var codec = object.getClass().isArray()
+                ? JdkCodecs.array(object.getClass())
+                : Objects.requireNonNull(TypeRules.find(object.getClass())).codec();
+        Saved<?, ?> saved = codec == null ? null : Saved.read(codec, object, /* isPart= */ false);
+        if (codec != null && saved != null) {
+            long hash = Fingerprint.of(one(object)).value();
+            Consumer<@Nullable Object[]> write = all -> {
+                Object copy = Objects.requireNonNull(all[0]);
+                Saved<?, ?> next = saved.with(Objects.requireNonNull(
+                        Objects.requireNonNull(Saved.read(codec, copy, true)).contents()));
+                next.write();
+                if (copy == object || next.failure() != null) {
+                    throw new IllegalStateException("a " + object.getClass().getName() + " cannot be restored");
+                }
+            };
+            Supplier<@Nullable Object[]> read = () -> saved.isUnchanged() ? NONE : one(values.copy(object));
+            cells.add(new Cell(part, part.label, null, read, write, NONE, () -> hash));
+        }
+    }
+
+    private void add(
+            Part holder, @Nullable Field field, Supplier<@Nullable Object[]> read, Consumer<@Nullable Object[]> write) {
+        long label =
+                field == null ? holder.label : Fingerprint.mix(holder.label, Fingerprint.hashText(firstName(field)));
+        @Nullable Object[] before = read.get();
+        Supplier<Long> hash = () -> Fingerprint.of(Stream.of(before)
+                        .map(each -> labels.containsKey(each) ? null : each)
+                        .toArray())
+                .value();
+        cells.add(new Cell(holder, label, field, read, write, before, hash));
+        boolean isByKey = field == null && TableOrder.isHashed(holder.object);
+        int width = holder.object instanceof Map<?, ?> ? 2 : 1;
+        for (int i = 0; i < before.length; i++) {
+            if (!Serializers.isInline(before[i])) {
+                long place = isByKey ? hashOfKey(before[i - i % width]) + i % width : i;
+                reach(before[i], Fingerprint.mix(label, place), holder.isCaptured);
+            }
+        }
+    }
+
+    // ---- Containers
+
+    /** Returns keys and values in turn. */
+    private @Nullable Object[] entries(Map<?, ?> map) {
+        return Stream.of(inFixedOrder(map, map.entrySet().toArray()))
+                .map(each -> (Map.Entry<?, ?>) Objects.requireNonNull(each))
+                .flatMap(each -> Stream.<@Nullable Object>of(each.getKey(), each.getValue()))
+                .toArray();
+    }
+
+    /** Sorts the elements or entries of a hash table, whose own order depends on its process and its capacity. */
+    private @Nullable Object[] inFixedOrder(Object container, @Nullable Object[] contents) {
+        record Keyed(long hash, @Nullable Object content) {}
+        return !TableOrder.isHashed(container)
+                ? contents
+                : Stream.of(contents)
+                        .map(each -> new Keyed(
+                                hashOfKey(
+                                        container instanceof Map<?, ?> && each instanceof Map.Entry<?, ?> entry
+                                                ? entry.getKey()
+                                                : each),
+                                each))
+                        .sorted(Comparator.comparingLong(Keyed::hash))
+                        .map(Keyed::content)
+                        .toArray();
+    }
+
+    private long hashOfKey(@Nullable Object key) {
+        try {
+            return key instanceof String text ? Fingerprint.hashText(text) : Fingerprint.ofDecoded(one(key), values);
+        } catch (RuntimeException notData) {
+            return 0;
+        }
+    }
+
+    private static void refill(Map<@Nullable Object, @Nullable Object> map, @Nullable Object[] entries) {
+        map.clear();
+        for (int i = 0; i < entries.length; i += 2) {
+            map.put(entries[i], entries[i + 1]);
+        }
+    }
+
+    private static void refill(Collection<@Nullable Object> collection, @Nullable Object[] elements) {
+        List<@Nullable Object> all = Arrays.asList(elements);
+        if (collection instanceof List<@Nullable Object> list && list.size() == all.size()) { // Its size may be fixed.
+            var next = all.iterator();
+            list.replaceAll(any -> next.next());
+        } else {
+            collection.clear();
+            collection.addAll(all);
+        }
+    }
+
+    private static @Nullable Object[] one(@Nullable Object value) {
+        return new @Nullable Object[] {value};
+    }
+
+    // ---- Fields
+
+    private static boolean isCode(Class<?> type) {
+        return type.isHidden() || type.isAnonymousClass();
+    }
+
+    /** The object whose method has created a lambda or an anonymous class is its owner, and not captured data. */
+    private static boolean isEnclosingInstance(Class<?> code, Field field) {
+        return field.getType() == code.getEnclosingClass()
+                || code.getName().startsWith(field.getType().getName() + "$$Lambda");
+    }
+
+    /** Returns a name that survives renames. */
+    private static String firstName(Field field) {
+        FormerNames former = field.getAnnotation(FormerNames.class);
+        return former == null || former.value().length == 0 ? field.getName() : former.value()[0];
+    }
+}

@@ -1,0 +1,16 @@
+package dev.reknit.workflow;
+
+import dev.reknit.runtime.Environment;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The suite in a folder. */
+class FolderArgumentTest extends ArgumentSuite {
+    @TempDir
+    Path folder;
+
+    @Override
+    protected void configure(Environment empty) {
+        empty.configuration().set("reknit.store.default.folder", folder.toString());
+    }
+}
