@@ -93,7 +93,7 @@ class WorkflowBuildTest {
     @CsvSource({
         "Generic, pay(Card)",
         "Leaf, pay(Card)",
-        "Undo, refund(Card)",
+        "Undo, 'refund(Card,boolean)'",
         "Restated, pay(Card)",
         "NoUndo, pay(Card)",
         "Sender, send()",

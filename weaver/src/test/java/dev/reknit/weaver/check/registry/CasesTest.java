@@ -106,6 +106,7 @@ class CasesTest {
             "Retry.pauseWhenFutile",
             "Step.name",
             "Timeout.name",
+            "Workflow.failOn",
             "Workflow.name",
             "Workflow.restartFailed",
             "Workflow.store"); // any value will do
