@@ -119,7 +119,7 @@ class CheckTest {
                     }
                 }
                 """;
-        check(deploy(source).woven()).is(0);
+        check(deploy(source).woven()).is(0, "unchecked:reknit.runs");
 
         Result renamed = check(version(source, 2).woven());
 
