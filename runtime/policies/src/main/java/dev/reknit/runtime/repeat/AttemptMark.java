@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Until a mark is {@linkplain #share shared}, it is confined to the thread whose {@link MarkStack} contains it, and
  * that thread reuses it. Once shared, it is guarded by the monitor of the mark of its call's first attempt.
  */
-public final class AttemptMark {
+public sealed class AttemptMark {
     private static volatile boolean used;
 
     /** The number of rollback conflicts in this process. An int, which keeps the marks of each retry small. */
@@ -31,9 +31,6 @@ public final class AttemptMark {
     private @Nullable AttemptMark parent;
 
     private boolean shared;
-
-    /** See {@link #observe}. The reference is weak, because the spare marks of a thread keep their parents. */
-    private @Nullable WeakReference<Consumer<Method>> observer;
 
     /** The non-idempotent calls within this attempt. */
     private long count;
@@ -104,17 +101,37 @@ public final class AttemptMark {
      * may reject the attempt by throwing. It hides the observers around it, and the caller must keep it reachable.
      */
     public static Binding observe(Consumer<Method> observer) {
-        AttemptMark mark = new AttemptMark().reset(current()).share();
-        mark.observer = new WeakReference<>(observer);
-        return mark.bind();
+        return new Observed(observer).reset(current()).share().bind();
+    }
+
+    /** A class of its own, so that the marks of each retry stay small. */
+    private static final class Observed extends AttemptMark {
+        /** Weak, because the spare marks of a thread keep their parents. */
+        private final WeakReference<Consumer<Method>> reference;
+
+        Observed(Consumer<Method> observer) {
+            reference = new WeakReference<>(observer);
+        }
+
+        @Override
+        @Nullable
+        Consumer<Method> ownObserver() {
+            return reference.get();
+        }
+    }
+
+    @Nullable
+    Consumer<Method> ownObserver() {
+        return null;
     }
 
     /** Returns the innermost observer around this mark; null if there is none. */
     @Nullable
     Consumer<Method> observer() {
         for (AttemptMark each = this; each != null; each = each.parent) {
-            if (each.observer != null) {
-                return each.observer.get();
+            Consumer<Method> observer = each.ownObserver();
+            if (observer != null) {
+                return observer;
             }
         }
         return null;
