@@ -6,6 +6,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,7 @@ class Script {
                 IOException.class,
                 IllegalStateException.class,
                 IllegalArgumentException.class,
+                StoreException.class,
                 Family.SoldOut.class
             })
     Object saga(@Key String key, long amount) throws Exception {

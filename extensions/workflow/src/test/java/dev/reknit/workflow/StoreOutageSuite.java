@@ -113,8 +113,8 @@ public abstract class StoreOutageSuite extends StoreFixture {
             script.pay("a");
             throw new IOException("declined");
         };
-        assertThatThrownBy(this::run).hasMessageContaining("continues without this caller");
-        assertThatThrownBy(this::run).isInstanceOf(IOException.class);
+        assertThatThrownBy(this::saga).hasMessageContaining("continues without this caller");
+        assertThatThrownBy(this::saga).isInstanceOf(IOException.class);
         assertThat(script.calls).containsExactly("pay a", "refund paid a");
     }
 
@@ -127,7 +127,7 @@ public abstract class StoreOutageSuite extends StoreFixture {
                 throw new StoreException("another store is down too", null);
             }
         });
-        assertThatThrownBy(this::run).isInstanceOf(StoreException.class);
+        assertThatThrownBy(this::saga).isInstanceOf(StoreException.class);
         assertThat(script.calls).containsExactly("act", "revert unknown");
     }
 
@@ -135,7 +135,7 @@ public abstract class StoreOutageSuite extends StoreFixture {
     public void keyThatTheDatabaseRejects_failsTheStep() {
         String key = new Random(1).ints(2000).mapToObj(Integer::toString).collect(Collectors.joining());
         script.code = () -> script.act(() -> Workflows.send("nap", key, "packed", true));
-        assertThatThrownBy(this::run).isInstanceOf(StoreException.class);
+        assertThatThrownBy(this::saga).isInstanceOf(StoreException.class);
         assertThat(script.calls).containsExactly("act", "revert unknown");
     }
 }

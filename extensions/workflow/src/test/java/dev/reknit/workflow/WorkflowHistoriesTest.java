@@ -66,8 +66,8 @@ class WorkflowHistoriesTest extends FolderFixture {
         script.code = () -> {
             throw new IllegalStateException(script.pay("a") + script.pay("b"));
         };
-        StoreFixture.crash(4, true, this::run);
-        save("script");
+        StoreFixture.crash(4, true, () -> script.saga("k", 1));
+        save("saga");
         replay();
     }
 
