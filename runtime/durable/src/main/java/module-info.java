@@ -16,6 +16,10 @@ module dev.reknit.durable {
     exports dev.reknit.runtime.durable.check to
             dev.reknit.testkit,
             dev.reknit.workflow;
+    exports dev.reknit.runtime.durable.context to
+            dev.reknit.workflow;
+    exports dev.reknit.runtime.durable.registry to
+            dev.reknit.workflow;
     exports dev.reknit.runtime.durable.shared to
             dev.reknit.jdbc;
     exports dev.reknit.runtime.encoding;

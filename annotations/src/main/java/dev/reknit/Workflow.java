@@ -33,8 +33,13 @@ public @interface Workflow {
      */
     Class<? extends Exception>[] failOn() default {};
 
-    /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}; at least a second. */
-    String keep() default "24h";
+    /**
+     * How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}; at least a second. Afterwards
+     * the key starts a new run. By default, a run that holds a {@link Key} is retained until it is deleted, so a
+     * repeated call always gets its outcome. Any other run, and a message that waits for a run, is retained for 24
+     * hours.
+     */
+    String keep() default "";
 
     /**
      * How long a run is retained if it failed without compensating a step, so that an operator can retry the run. If

@@ -284,7 +284,7 @@ final class ConsoleStore implements AutoCloseable {
                     view,
                     holdings,
                     holdings.names().stream()
-                            .filter(each -> !each.equals(SavedRuns.SHARDS))
+                            .filter(each -> !each.startsWith(SavedRuns.SHARDS))
                             .sorted()
                             .toList());
         }

@@ -53,7 +53,7 @@ sealed interface StoreContents {
                 throw new CannotException("Nothing was copied. " + found.unknown());
             }
             WholeObjects.read(view(), each -> {
-                if (!each.identity().name().equals(SavedRuns.SHARDS)) {
+                if (!each.identity().name().startsWith(SavedRuns.SHARDS)) {
                     to.accept(each);
                 }
             });

@@ -4,12 +4,15 @@ import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.state.State;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
 import dev.reknit.runtime.encoding.StateNode;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.ArchiveReader;
+import dev.reknit.workflow.internal.ArchivedRun;
 import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunStore;
@@ -17,6 +20,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.operator.RecordedValues;
+import dev.reknit.workflow.internal.operator.RunViews;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiPredicate;
@@ -38,9 +43,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The workflow runs of an unshared store, read from its durable objects without locking it. */
+/**
+ * The workflow runs of an unshared store, read from its durable objects without locking it. Loads the shards at once,
+ * and archived runs on demand, so the store must stay open.
+ */
 public final class SavedRuns implements RunReader {
-    /** The name of the objects that hold the runs. */
+    /** The name of the shards, which also begins that of the other objects that hold runs. */
     public static final String SHARDS = "reknit.runs";
 
     private static final Pattern HOLDER = Pattern.compile("process (\\d{1,18}) on (.*), started \\S+");
@@ -53,6 +61,8 @@ public final class SavedRuns implements RunReader {
     /** Selects the names and keys whose values are retained. */
     private final BiPredicate<String, String> keepsValues;
 
+    private final List<RunStore.Count> archivedCounts = new ArrayList<>();
+    private final SavedArchive archive;
     private final String holder;
     private final RunStore.@Nullable Sink sink;
     private boolean paused;
@@ -71,7 +81,12 @@ public final class SavedRuns implements RunReader {
 
     /** Passes all runs and messages of a store, with their payloads, to a sink, and finishes the sink. */
     public static void copy(Store store, Holdings holdings, StorePlace place, RunStore.Sink to) {
-        to.finish(new SavedRuns(store, holdings, place, to, (name, key) -> false).isPaused());
+        SavedRuns saved = new SavedRuns(store, holdings, place, to, (name, key) -> false);
+        saved.archive.all().forEach(each -> {
+            each.messages().forEach(to::add);
+            to.add(each.run(), each.history());
+        });
+        to.finish(saved.isPaused());
     }
 
     private SavedRuns(
@@ -87,7 +102,9 @@ public final class SavedRuns implements RunReader {
                 .takeWhile(each -> each.name().equals(SHARDS))
                 .map(StoredObject::identity)
                 .toList();
-        ObjectState.reader(store, PointInTime.NEWEST).read(shards, each -> add(each, holdings));
+        StoredStates states = ObjectState.reader(store, PointInTime.NEWEST);
+        archive = new SavedArchive(holdings, states);
+        states.read(shards, each -> add(each, holdings));
         String damage = holdings.damage();
         if (damage != null) {
             throw new CannotException(damage);
@@ -138,6 +155,11 @@ public final class SavedRuns implements RunReader {
         State state = ObjectState.of(stored, holdings).state();
         Fields shard = new Fields(state, state.root());
         paused |= Boolean.parseBoolean(shard.text("paused")) || shard.hasElements("restored");
+        if (shard.has("archived")) {
+            shard.map("archived")
+                    .forEach((label, count) -> archivedCounts.add(
+                            ArchiveReader.count(shard.text(label), Long.parseLong(shard.text(count)))));
+        }
         Map<StateNode, StateNode> histories = shard.map("records");
         Map<StateNode, StateNode> owners = shard.map("owners");
         Map<Id, List<RunStore.Message>> messages = messages(shard);
@@ -224,11 +246,15 @@ public final class SavedRuns implements RunReader {
     @Override
     public List<Run> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
-        return runs.tailMap(new Id(afterName, afterKey), false).values().stream()
-                .map(each -> each.summary().run())
-                .filter(each -> (name == null || each.name().equals(name)) && (state == null || each.state() == state))
-                .limit(limit)
+        return search(RunViews.queryAfter(name, state, afterName, afterKey), limit).stream()
+                .map(Summary::run)
                 .toList();
+    }
+
+    @Override
+    public List<RunStore.Count> counts() {
+        return RunViews.sum(Stream.concat(
+                runs.values().stream().map(each -> RunViews.count(each.summary().run())), archivedCounts.stream()));
     }
 
     @Override
@@ -246,14 +272,22 @@ public final class SavedRuns implements RunReader {
         Run after = query.newestFirst() ? null : query.after();
         Stream<Summary> found = (after == null ? runs : runs.tailMap(new Id(after.name(), after.key()), false))
                 .values().stream().map(Report::summary).filter(query::matches);
-        return (query.newestFirst() ? found.sorted(Comparator.comparing(Summary::run, query.order())) : found)
+        Stream<Summary> archived = archive.search(query, limit).stream().map(RunViews::summary);
+        return Stream.concat(query.newestFirst() ? found : found.limit(limit), archived)
+                .sorted(Comparator.comparing(Summary::run, query.order()))
                 .limit(limit)
                 .toList();
     }
 
     @Override
     public @Nullable Report report(String name, String key) {
-        return runs.get(new Id(name, key));
+        return archived(name, key)
+                .map(each -> Operations.describe(each.row(), each.history()))
+                .orElse(runs.get(new Id(name, key)));
+    }
+
+    private Optional<ArchivedRun> archived(String name, String key) {
+        return Optional.ofNullable(runs.containsKey(new Id(name, key)) ? null : archive.find(name, key));
     }
 
     @Override
@@ -262,14 +296,16 @@ public final class SavedRuns implements RunReader {
     }
 
     private Stream<RunStore.Message> unreadMessages(String name, String key) {
-        return Stream.of(name, name + RunStore.Message.QUEUED)
-                .flatMap(each -> unread.getOrDefault(new Id(each, key), List.of()).stream());
+        return Stream.concat(
+                archived(name, key).stream().flatMap(each -> each.unread().stream()),
+                Stream.of(name, name + RunStore.Message.QUEUED)
+                        .flatMap(each -> unread.getOrDefault(new Id(each, key), List.of()).stream()));
     }
 
     @Override
     public List<RunStore.Address> recipients() {
-        return RecordedValues.recipients(
-                unread.keySet().stream().map(each -> new RunStore.Address(each.name, each.key)));
+        return RecordedValues.recipients(Stream.concat(
+                unread.keySet().stream().map(each -> new RunStore.Address(each.name, each.key)), archive.recipients()));
     }
 
     @Override
@@ -279,7 +315,9 @@ public final class SavedRuns implements RunReader {
 
     @Override
     public List<Recorded> values(String name, String key) {
-        return values.getOrDefault(new Id(name, key), List.of());
+        return archived(name, key)
+                .map(each -> RecordedValues.in(each.history()))
+                .orElse(values.getOrDefault(new Id(name, key), List.of()));
     }
 
     @Override
@@ -287,14 +325,18 @@ public final class SavedRuns implements RunReader {
         return paused;
     }
 
-    private record Fields(State state, StateNode object) {
+    record Fields(State state, StateNode object) {
         StateNode get(String name) {
             return state.resolved(Objects.requireNonNull(
                     ((StateNode.Fields) state.resolved(object)).fields().get(name), name));
         }
 
         String text(String name) {
-            return String.valueOf(((StateNode.Value) get(name)).value());
+            return text(get(name));
+        }
+
+        String text(StateNode node) {
+            return String.valueOf(((StateNode.Value) state.resolved(node)).value());
         }
 
         long number(String name) {

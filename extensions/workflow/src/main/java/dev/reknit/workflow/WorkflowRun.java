@@ -42,6 +42,23 @@ public interface WorkflowRun {
     @Nullable
     Object await(Duration timeout);
 
+    /**
+     * Sends the run a message, and waits until it answers by {@link Workflows#reply}, or ends. A repetition with the
+     * same name and id sends nothing, and gets the same reply, also after a crash and in another process. If the run
+     * fails without a reply, this method throws its exception, as {@link #await} does.
+     *
+     * @param payload a value of any type that a step can return
+     * @param id such as the idempotency key of a request
+     * @param type of the reply
+     * @return the reply; empty if the run is done without one
+     * @throws WorkflowException if the run is blocked or cancelled without a reply, or the reply has another type; and
+     *     after the timeout, in which case the run still gets the message
+     * @throws dev.reknit.RefusedCallException in a transaction, a checkpointed call or the body of a workflow
+     */
+    default <T> Optional<T> ask(String name, Object payload, String id, Class<T> type, Duration timeout) {
+        throw new UnsupportedOperationException("ask");
+    }
+
     /** Requests cancellation: the current step finishes, and then all steps are compensated. */
     void cancel();
 

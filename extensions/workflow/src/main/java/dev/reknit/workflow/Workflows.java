@@ -124,6 +124,21 @@ public final class Workflows {
     }
 
     /**
+     * Answers, in a workflow's body, the latest message with a name that {@link #receive} has returned. The reply is
+     * recorded, and {@link WorkflowRun#ask} then returns it. A second reply, or one without a message, blocks the run.
+     *
+     * <pre>{@code
+     * Card card = Workflows.receive("card", Card.class, Duration.ofHours(1)).orElseThrow();
+     * Workflows.reply("card", charge(card));
+     * }</pre>
+     *
+     * @param value of any type that a step can return
+     */
+    public static void reply(String name, Object value) {
+        Engines.reply(name, value);
+    }
+
+    /**
      * Returns whether the current run takes a change of its workflow's body, so that one method serves old and new runs.
      * A run takes the patch when it first reaches this call, unless it may have passed this point under code without
      * the patch. The answer is recorded, and is the same for each call with that name in the run. In a shared store, a
@@ -163,7 +178,7 @@ public final class Workflows {
     /**
      * Sends a message to the run of a served workflow. The message is durable on return, or commits with the
      * surrounding transaction. If the run does not exist yet, the message is kept for it for the time given by
-     * {@link dev.reknit.Workflow#keep}.
+     * {@link dev.reknit.Workflow#keep}, by default 24 hours.
      *
      * @param payload a value of any type that a step can return
      */
@@ -204,7 +219,8 @@ public final class Workflows {
 
     /**
      * Like {@link #sendOrStart(Call, String, Object)}, unless this method has already sent the key a message with the
-     * same name and id. An id counts across runs, until {@link dev.reknit.Workflow#keep} after its receipt.
+     * same name and id. An id counts across runs, until {@link dev.reknit.Workflow#keep} after its receipt, by
+     * default 24 hours.
      *
      * @param id such as the id of a webhook's event, or {@link #stepKey}
      * @return {@link Delivery#ACCEPTED} or {@link Delivery#DUPLICATE}

@@ -28,7 +28,7 @@ final class Batches {
     final AtomicInteger executions = new AtomicInteger();
     volatile Callable<Object> body = () -> null;
 
-    @Workflow(name = "failing")
+    @Workflow(name = "failing", keep = "24h")
     Object failing(@Key String id) throws Exception {
         return body.call();
     }
@@ -59,7 +59,7 @@ final class Batches {
         return file.length();
     }
 
-    @Workflow(name = "named")
+    @Workflow(name = "named", keep = "24h")
     void named(@Key String file) {
         call("write " + file);
     }

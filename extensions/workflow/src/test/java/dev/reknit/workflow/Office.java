@@ -22,7 +22,7 @@ final class Office {
     final AtomicInteger bodies = new AtomicInteger();
     volatile int outages;
 
-    @Workflow(name = "expense")
+    @Workflow(name = "expense", keep = "24h")
     String claim(@Key String id) {
         return Workflows.receive("approval", String.class, Duration.ofDays(3)).orElse("expired");
     }

@@ -25,7 +25,7 @@ class Script {
     volatile Callable<Object> code = () -> null;
     volatile Runnable inUndo = () -> {};
 
-    @Workflow(name = "script")
+    @Workflow(name = "script", keep = "24h")
     Object run(@Key String key, long amount) throws Exception {
         return code.call();
     }

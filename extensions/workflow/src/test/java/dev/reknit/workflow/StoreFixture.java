@@ -7,6 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.workflow.internal.Engines;
+import dev.reknit.workflow.internal.FolderRunStore;
 import dev.reknit.workflow.internal.Hooks;
 import dev.reknit.workflow.internal.Registration;
 import dev.reknit.workflow.internal.RunStore;
@@ -63,6 +64,14 @@ public abstract class StoreFixture {
         Stores.of(environment).close();
         registration = Engines.register(script);
         store = Engines.stores().get("default");
+        if (store instanceof FolderRunStore folder && archivesAtOnce()) {
+            folder.archiveAt(1);
+        }
+    }
+
+    /** Returns whether each run of a folder store leaves the heap as soon as it ends. */
+    protected boolean archivesAtOnce() {
+        return Boolean.getBoolean("reknit.archives");
     }
 
     static void crash(int record, boolean after, Workflows.Call call) {

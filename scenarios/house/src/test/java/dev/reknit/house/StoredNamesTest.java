@@ -64,14 +64,16 @@ class StoredNamesTest {
             runtime.durable.Outbox                          | messages deadLetters failedAttempts
             runtime.durable.Outbox$DeadLetter               | id message attempts failure
             workflow.RunState                               | RUNNING WAITING BLOCKED UNDOING DONE FAILED CANCELLED
+            workflow.internal.ArchiveCell                   | key value
             workflow.internal.RunShard                      | number runs records owners letters restored paused
+            workflow.internal.RunShard                      | archived
             workflow.internal.RunShard$Entry                | index position kind name time attempt error payload
             workflow.internal.RunShard$Letter               | id name key topic sent expires payload
             workflow.internal.StoredRun                     | name key id version state created due keep epoch claims
             workflow.internal.StoredRun                     | cancelled reason
             workflow.internal.StoredRecord$Kind             | START RESULT ROLLBACK FAILURE ATTEMPT UNSAVED SLEEP CANCEL
             workflow.internal.StoredRecord$Kind             | UNDO END CLOCK AWAIT MESSAGE TIMEOUT BLOCK PATCH RETRY
-            workflow.internal.StoredRecord$Kind             | BEGIN
+            workflow.internal.StoredRecord$Kind             | BEGIN REPLY
             workflow.internal.SerializedFailure$MessagePart | owner field text
             workflow.internal.SerializedFailure$Encoded     | bytes
             workflow.internal.engine.RunHandle              | run
@@ -100,6 +102,10 @@ class StoredNamesTest {
                         .getAnnotationOfType(Checkpointed.class)
                         .name())
                 .isEqualTo("reknit.runs");
+        assertThat(CLASSES.get(ROOT + "workflow.internal.ArchiveCell")
+                        .getAnnotationOfType(Checkpointed.class)
+                        .name())
+                .isEqualTo("reknit.runs.archive");
         assertThat(CLASSES.stream()
                         .flatMap(each -> each.getMethods().stream())
                         .flatMap(each -> each.tryGetAnnotationOfType(Journaled.class).stream()))

@@ -258,10 +258,12 @@ final class PostgresInbox implements RunStore.Inbox {
 
     @Override
     public int purge(int limit) {
-        String sql = "with e as materialized (select ctid, exists (select from reknit_run r where " + ITS_RUN
-                + ") as needed from reknit_message m where store = ? and expires <= ? limit ? for update skip locked),"
-                + " k as (update reknit_message m set expires = ? from e where m.ctid = e.ctid and needed),"
-                + " d as (delete from reknit_message m using e where m.ctid = e.ctid and not needed"
+        // A message of a run is not examined again before that run is due, which for an ended run may be never.
+        String sql = "with e as materialized (select ctid, (select due from reknit_run r where " + ITS_RUN
+                + ") as due from reknit_message m where store = ? and expires <= ? limit ? for update skip locked),"
+                + " k as (update reknit_message m set expires = greatest(?, due) from e"
+                + " where m.ctid = e.ctid and due is not null),"
+                + " d as (delete from reknit_message m using e where m.ctid = e.ctid and due is null"
                 + " returning name, key, topic)"
                 + " select null, null, null, count(*) from e union all select name, key, topic, count(*) from d group by 1, 2, 3";
         long now = runs.now();

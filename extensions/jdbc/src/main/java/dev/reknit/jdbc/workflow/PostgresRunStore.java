@@ -321,7 +321,7 @@ public final class PostgresRunStore implements RunStore {
                 == 0) {
             throw new FencedException(run);
         }
-        inbox.retire(retired, now() + run.keep());
+        inbox.retire(retired, now() + StoredRun.limit(run.keep()));
     }
 
     private static boolean isReleased(Connection connection, UUID id, long epoch, RunState state) throws SQLException {

@@ -5,6 +5,8 @@ import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.runtime.Environment;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.EndedRunSuite;
+import dev.reknit.workflow.KeySuite;
+import dev.reknit.workflow.ReplySuite;
 import dev.reknit.workflow.SendOrStartSuite;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +48,22 @@ class PostgresEndedRunTest {
 
     @Nested
     class SendOrStart extends SendOrStartSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareOneConnection(empty);
+        }
+    }
+
+    @Nested
+    class Key extends KeySuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareOneConnection(empty);
+        }
+    }
+
+    @Nested
+    class Reply extends ReplySuite {
         @Override
         protected void configure(Environment empty) {
             shareOneConnection(empty);

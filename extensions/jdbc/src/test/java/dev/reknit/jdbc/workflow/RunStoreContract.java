@@ -103,6 +103,18 @@ abstract class RunStoreContract {
         assertThat(store.list(null, null, "", "", 9)).containsExactly(active);
     }
 
+    @Test
+    void deletedRuns_doNotShortenABatchOfThePurge() {
+        for (int i = 0; i < 30; i++) {
+            StoredRun run = begin("k" + i, RunState.RUNNING);
+            store.release(run, RunState.DONE, i, "", null);
+            if (i % 3 == 0) {
+                store.delete(run);
+            }
+        }
+        assertThat(List.of(store.purge(8), store.purge(8), store.purge(8))).containsExactly(8, 8, 4);
+    }
+
     /** Starts a run whose owners have died several times. */
     protected void beginSuspect(String key, long due) {
         store.begin(

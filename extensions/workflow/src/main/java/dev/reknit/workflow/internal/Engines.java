@@ -293,6 +293,12 @@ public final class Engines {
                 .receive(Misuses.checkedMessageName(name), Objects.requireNonNull(type, "type"), timeout);
     }
 
+    /** Implements {@link Workflows#reply}. */
+    public static void reply(String name, Object value) {
+        Objects.requireNonNull(value, "The reply is null. Reply with a value, such as true");
+        requireBody("reply").waits.reply(Misuses.checkedMessageName(name), value);
+    }
+
     /** Implements {@link Workflows#patched(String, boolean)}. */
     public static boolean patched(String name, boolean enabled) {
         if (Misuses.isInvalidName(name)) {
@@ -366,8 +372,7 @@ public final class Engines {
             throw new RefusedCallException("Workflows." + method
                     + " is called by the body of a workflow, so each replay would repeat it. Call it in a step");
         }
-        Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
-        Objects.requireNonNull(id, "The id of the message is null. Omit it to send without deduplication");
+        Misuses.checkMessage(payload, id);
     }
 
     /** Implements {@link Workflows#isCancelled}. */

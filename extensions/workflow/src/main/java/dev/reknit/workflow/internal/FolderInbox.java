@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +41,25 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
             return isNew ? Delivery.ACCEPTED : Delivery.DUPLICATE;
         }
         boolean wasReceived = !isNew
-                && store.read(
-                        shard,
-                        locked -> locked.hasLetter(message)
-                                && locked.unread(id, run.id()).stream()
-                                        .noneMatch(each -> each.id().equals(message.id())));
+                && store.read(shard, locked -> has(locked, message))
+                && (!includes(list(message.name(), message.key()), message)
+                        || UnreadMessages.withInternal(List.of(message), store.history(run))
+                                .isEmpty());
         return wasReceived ? Delivery.DUPLICATE : Delivery.RUN_ENDED;
+    }
+
+    private boolean has(RunShard shard, Message message) {
+        return shard.hasLetter(message) || includes(archived(shard, message.name(), message.key()), message);
+    }
+
+    private static boolean includes(List<Message> messages, Message message) {
+        return messages.stream().anyMatch(each -> each.id().equals(message.id()));
+    }
+
+    /** Returns the messages for a key if its run is archived. */
+    private List<Message> archived(RunShard shard, String name, String key) {
+        ArchivedRun run = store.archive.find(shard, name, key);
+        return run == null ? List.of() : run.messages();
     }
 
     /**
@@ -54,14 +68,15 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
      */
     private boolean isStored(Message message, RunShard shard, boolean inTransaction) {
         return inTransaction
-                ? store.read(shard, locked -> locked.hasLetter(message))
-                : store.readHere(shard, locked -> locked.hasLetter(message));
+                ? store.read(shard, locked -> has(locked, message))
+                : store.readHere(shard, locked -> has(locked, message));
     }
 
     /** Adds a message that {@link Staging} has buffered, and wakes its run if that waits for it. */
     void insert(Letter letter) {
         RunShard shard = store.shard(letter.key());
         String id = FolderRunStore.mapKey(letter.name(), letter.key());
+        store.archive.restore(shard, letter.name(), letter.key());
         shard.addLetter(id, letter);
         if (letter.name().endsWith(Message.QUEUED)) {
             FolderRunStore.withoutUndoLog(() -> arrivals.add(Address.ofQueue(letter.name(), letter.key())));
@@ -97,7 +112,12 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
 
     @Override
     public List<Message> list(String name, String key) {
-        return store.read(store.shard(key), shard -> shard.messages(FolderRunStore.mapKey(name, key)));
+        return store.read(store.shard(key), shard -> {
+            List<Message> messages = shard.messages(FolderRunStore.mapKey(name, key));
+            archived(shard, name, key)
+                    .forEach(each -> messages.add(Letter.of(each).withoutPayload()));
+            return messages;
+        });
     }
 
     @Override
@@ -219,18 +239,22 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
                 return true;
             });
         }
-        return all.stream()
+        Stream<Address> inShards = all.stream()
                 .filter(each -> !each.topic().equals(Message.INTERNAL))
-                .map(each -> new Address(each.name(), each.key()))
-                .distinct()
-                .toList();
+                .map(each -> new Address(each.name(), each.key()));
+        return Stream.concat(inShards, store.archive.recipients()).distinct().toList();
     }
 
     @Override
     public @Nullable Message read(Message listed) {
         String id = FolderRunStore.mapKey(listed.name(), listed.key());
-        return store.read(store.shard(listed.key()), shard -> Optional.ofNullable(shard.letter(id, listed.id())))
-                .map(Letter::toMessage)
+        return store.read(
+                        store.shard(listed.key()),
+                        shard -> Optional.ofNullable(shard.letter(id, listed.id()))
+                                .map(Letter::toMessage)
+                                .or(() -> archived(shard, listed.name(), listed.key()).stream()
+                                        .filter(each -> each.id().equals(listed.id()))
+                                        .findAny()))
                 .orElse(null);
     }
 
@@ -238,6 +262,7 @@ record FolderInbox(FolderRunStore store, Set<Address> arrivals) implements RunSt
     public boolean discard(Address to, Message listed, @Nullable StoredRun holder) {
         String id = FolderRunStore.mapKey(listed.name(), listed.key());
         return store.change(store.shard(to.key()), shard -> {
+            store.archive.restore(shard, to.name(), to.key());
             if (shard.letter(id, listed.id()) == null
                     || !StoredRun.isUnchanged(holder, shard.get(FolderRunStore.mapKey(to.name(), to.key())))) {
                 return false;

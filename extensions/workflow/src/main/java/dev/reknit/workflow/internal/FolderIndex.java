@@ -33,9 +33,8 @@ final class FolderIndex implements RunStore.Index {
             store.read(each, shard -> {
                 shard.forEach(run -> {
                     RunReader.Run view = RunViews.of(run);
-                    RunShard.Entry last = shard.last(run);
                     // A full page takes only a run that sorts before its last one.
-                    if (query.matches(view, last == null ? run.created() : last.time())
+                    if (query.matches(view, shard.changed(run))
                             && (page.size() < limit || page.higherKey(view) != null)) {
                         page.put(view, row(shard, run));
                         if (page.size() > limit) {
@@ -46,7 +45,9 @@ final class FolderIndex implements RunStore.Index {
                 return true;
             });
         }
-        return List.copyOf(page.values());
+        // After the shards, so that a run that is being archived is not missed.
+        store.archive.search(query, limit).forEach(each -> page.putIfAbsent(RunViews.of(each.run()), each));
+        return page.values().stream().limit(limit).toList();
     }
 
     @Override
@@ -54,7 +55,9 @@ final class FolderIndex implements RunStore.Index {
         return store.read(
                         store.shard(key),
                         shard -> Optional.ofNullable(shard.get(FolderRunStore.mapKey(name, key)))
-                                .map(run -> row(shard, run)))
+                                .map(run -> row(shard, run))
+                                .or(() -> Optional.ofNullable(store.archive.find(shard, name, key))
+                                        .map(ArchivedRun::row)))
                 .orElse(null);
     }
 

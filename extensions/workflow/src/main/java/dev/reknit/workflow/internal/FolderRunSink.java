@@ -29,7 +29,7 @@ final class FolderRunSink implements RunStore.Sink {
         List<RunShard.Entry> entries = history.stream().map(RunShard.Entry::of).toList();
         add(shard, () -> {
             entries.forEach(each -> shard.append(run.id(), each));
-            shard.put(FolderRunStore.mapKey(run.name(), run.key()), run, /* owner= */ null);
+            runs().put(shard, run, /* owned= */ false);
         });
     }
 
@@ -38,7 +38,10 @@ final class FolderRunSink implements RunStore.Sink {
         RunShard shard = runs().shard(message.key());
         RunShard.Letter letter = RunShard.Letter.of(message);
         String id = FolderRunStore.mapKey(message.name(), message.key());
-        add(shard, () -> shard.addLetter(id, letter));
+        add(shard, () -> {
+            runs().archive.restore(shard, message.name(), message.key());
+            shard.addLetter(id, letter);
+        });
     }
 
     private void add(RunShard shard, Runnable change) {
@@ -49,14 +52,15 @@ final class FolderRunSink implements RunStore.Sink {
         }
     }
 
-    private static void commit(RunShard shard, List<Runnable> changes) {
+    private void commit(RunShard shard, List<Runnable> changes) {
         shard.change(() -> changes.forEach(Runnable::run));
         changes.clear();
+        runs().archive();
     }
 
     @Override
     public void finish(boolean paused) {
-        pending.forEach(FolderRunSink::commit);
+        pending.forEach(this::commit);
         if (paused) {
             runs().setPaused(true);
         }

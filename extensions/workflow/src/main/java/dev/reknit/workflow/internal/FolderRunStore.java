@@ -24,7 +24,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -55,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A claim removes due entries, and {@code tryClaim} decides by the current row. If all were stale, it takes
  *       more.
  *   <li>The owner's writes pass {@code requireOwned}, and {@link #release} queues the run again.
- *   <li>An ended run waits in its own queue for {@link #purge}.
+ *   <li>An ended run waits in its own queue, until it moves to the {@link RunArchive} or {@link #purge} deletes it.
  * </ol>
  *
  * <p>Each claim or reset raises the row's <em>epoch</em>, which rejects the writes of a former owner. The row's
@@ -70,13 +69,11 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class FolderRunStore implements RunStore {
-    private static final int SHARDS = 16;
+    static final int SHARDS = 16;
 
     /** The key in {@link #queues} of the ended runs, which are due when their retention expires. */
     private static final String ENDED_QUEUE = "";
 
-    private static final Comparator<StoredRun> BY_KEY =
-            Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
     private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due)
             .thenComparing(StoredRun::id)
             .thenComparingLong(StoredRun::epoch);
@@ -91,6 +88,7 @@ public final class FolderRunStore implements RunStore {
     private final Outages outages = new Outages();
     final Staging staging = new Staging(this::insert, inbox::insert, outages);
     final List<RunShard> shards = new ArrayList<>();
+    final RunArchive archive;
 
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
@@ -116,11 +114,15 @@ public final class FolderRunStore implements RunStore {
     /** Recovers the runs of a named store. */
     public FolderRunStore(String store) {
         storeName = store;
+        archive = new RunArchive(this, store);
         try {
             for (int i = 0; i < SHARDS; i++) {
                 shards.add(new RunShard(store, i));
             }
             forEachRun(this::enqueue);
+            endedQueue().forEach(each -> archive.noteEnded(shard(each.key()), /* payloadBytes= */ 0));
+            archive.isUsed = shards.stream()
+                    .anyMatch(each -> !read(each, RunShard::archivedCounts).isEmpty());
             paused = shards.get(0).isPaused();
             holdRunsIfRestored(store);
             if (hasRestored()) {
@@ -241,6 +243,10 @@ public final class FolderRunStore implements RunStore {
         return queues.computeIfAbsent(name, any -> new ConcurrentSkipListSet<>(BY_DUE));
     }
 
+    NavigableSet<StoredRun> endedQueue() {
+        return queue(ENDED_QUEUE);
+    }
+
     private void enqueue(StoredRun run) {
         if (run.state() != RunState.BLOCKED) {
             queue(run.isActive() ? run.workflow() : ENDED_QUEUE).add(run);
@@ -253,10 +259,13 @@ public final class FolderRunStore implements RunStore {
     }
 
     /** Stores a row: as owned by this session, or else without an owner and queued. */
-    private StoredRun put(RunShard shard, StoredRun run, boolean owned) {
+    StoredRun put(RunShard shard, StoredRun run, boolean owned) {
         shard.put(mapKey(run), run, owned ? session : null);
         if (!owned) {
             enqueue(run);
+        }
+        if (run.state().hasEnded()) {
+            archive.noteEnded(shard, shard.payloadBytes(run));
         }
         return run;
     }
@@ -314,8 +323,8 @@ public final class FolderRunStore implements RunStore {
                 run.reason());
     }
 
-    /** Rereads a run; null if it was deleted, or another run has taken its key. */
-    private static @Nullable StoredRun reread(RunShard shard, StoredRun run) {
+    /** Rereads a run; null if it was deleted or archived, or another run has taken its key. */
+    static @Nullable StoredRun reread(RunShard shard, StoredRun run) {
         StoredRun current = shard.get(mapKey(run));
         return current != null && current.id().equals(run.id()) ? current : null;
     }
@@ -359,7 +368,7 @@ public final class FolderRunStore implements RunStore {
         // staging commits at once, and readHere saves the switch to another thread.
         Supplier<@Nullable StoredRun> existing = CallingThread.inOwnTransaction()
                 ? () -> find(run.name(), run.key())
-                : () -> readHere(shard, locked -> Optional.ofNullable(locked.get(mapKey)))
+                : () -> readHere(shard, locked -> archive.row(locked, run.name(), run.key()))
                         .orElse(null);
         StoredRun found = staging.start(mapKey, shard.number, start, existing);
         if (found.cancelled()
@@ -376,6 +385,7 @@ public final class FolderRunStore implements RunStore {
         RunShard shard = shard(run.key());
         StoredRun replaced = start.replaced();
         if (replaced != null) {
+            archive.restore(shard, run.name(), run.key());
             // An ended run is due once it has expired. Its unread messages are then reported, as a purge would do.
             List<Message> lost = replaced.due() <= now() ? shard.unread(mapKey(run), replaced.id()) : List.of();
             boolean isRemoved = remove(shard, replaced, /* dueBy= */ Long.MAX_VALUE);
@@ -451,7 +461,8 @@ public final class FolderRunStore implements RunStore {
             StoredRun current = requireOwned(shard, run);
             shard.truncate(run.id(), records);
             // Of each obsolete message (stored as a "letter"), only the id remains, to reject duplicates.
-            retired.forEach(each -> shard.retireLetter(run.name(), run.key(), each, now, now + run.keep()));
+            retired.forEach(
+                    each -> shard.retireLetter(run.name(), run.key(), each, now, now + StoredRun.limit(run.keep())));
             return put(shard, current.withVersion(version), /* owned= */ true);
         });
     }
@@ -568,8 +579,7 @@ public final class FolderRunStore implements RunStore {
         if (staged != null) {
             return staged.run();
         }
-        return read(shard(key), shard -> Optional.ofNullable(shard.get(mapKey(name, key))))
-                .orElse(null);
+        return read(shard(key), shard -> archive.row(shard, name, key)).orElse(null);
     }
 
     @Override
@@ -577,47 +587,40 @@ public final class FolderRunStore implements RunStore {
         StagingSlot.Start staged = staging.find(mapKey(run));
         return staged != null
                 ? staged.entry().toRecord()
-                : read(shard(run.key()), shard -> Optional.ofNullable(shard.start(run)))
+                : read(
+                                shard(run.key()),
+                                shard -> Optional.ofNullable(shard.start(run))
+                                        .or(() -> archive.history(shard, run).map(history -> history.get(0))))
                         .orElse(null);
     }
 
     @Override
     public List<StoredRecord> history(StoredRun run) {
         List<StoredRecord> history = new ArrayList<>();
-        read(shard(run.key()), shard -> history.addAll(shard.history(run)));
+        read(
+                shard(run.key()),
+                shard -> history.addAll(archive.history(shard, run).orElseGet(() -> shard.history(run))));
         return history;
     }
 
     @Override
     public List<StoredRun> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
-        NavigableSet<StoredRun> page = new TreeSet<>(BY_KEY);
-        forEachRun(run -> {
-            if (sortsAfter(run, afterName, afterKey) && matches(run, name, state)) {
-                page.add(run);
-                if (page.size() > limit) {
-                    page.pollLast();
-                }
-            }
-        });
-        return List.copyOf(page);
-    }
-
-    private static boolean sortsAfter(StoredRun run, String name, String key) {
-        return run.name().equals(name)
-                ? run.key().compareTo(key) > 0
-                : run.name().compareTo(name) > 0;
-    }
-
-    private static boolean matches(StoredRun run, @Nullable String name, @Nullable RunState state) {
-        return (name == null || name.equals(run.name())) && (state == null || state == run.shownState());
+        return index.search(RunViews.queryAfter(name, state, afterName, afterKey), limit).stream()
+                .map(Row::run)
+                .toList();
     }
 
     @Override
     public List<Count> counts() {
-        List<RunReader.Run> runs = new ArrayList<>();
-        forEachRun(run -> runs.add(RunViews.of(run)));
-        return RunViews.count(runs.stream());
+        List<Count> counts = new ArrayList<>();
+        for (RunShard each : shards) {
+            read(each, shard -> {
+                shard.forEach(run -> counts.add(RunViews.count(RunViews.of(run))));
+                return counts.addAll(shard.archivedCounts());
+            });
+        }
+        return RunViews.sum(counts.stream());
     }
 
     @Override
@@ -648,15 +651,13 @@ public final class FolderRunStore implements RunStore {
     @Override
     public boolean reset(StoredRun expected, RunState state, long due, String reason, int records) {
         return change(shard(expected.key()), shard -> {
+            archive.restore(shard, expected.name(), expected.key());
             StoredRun run = reread(shard, expected);
             if (run == null || run.epoch() != expected.epoch() || run.state() != expected.state()) {
                 return false;
             }
             shard.truncate(run.id(), records);
             put(shard, changed(run, state, due, run.epoch() + 1, /* claims= */ 0, reason), /* owned= */ false);
-            if (run.state().hasEnded() && state.hasEnded() && due < run.due()) {
-                queue(ENDED_QUEUE).remove(run); // The old entry would outlive the run.
-            }
             return true;
         });
     }
@@ -681,7 +682,10 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean delete(StoredRun run) {
-        return change(shard(run.key()), shard -> remove(shard, run, /* dueBy= */ Long.MAX_VALUE));
+        return change(shard(run.key()), shard -> {
+            archive.restore(shard, run.name(), run.key());
+            return remove(shard, run, /* dueBy= */ Long.MAX_VALUE);
+        });
     }
 
     /** Removes a run if it has ended and is due no later than {@code dueBy}. Returns whether it did. */
@@ -696,7 +700,8 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public List<StoredRun> expiringParents(long dueBy, int limit) {
-        return queue(ENDED_QUEUE).stream()
+        restoreExpired(limit);
+        return endedQueue().stream()
                 .takeWhile(each -> each.due() <= dueBy)
                 .limit(limit)
                 .filter(each -> each.state() != RunState.DONE)
@@ -704,15 +709,37 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
+    public boolean archive() {
+        return archive.moveBatch();
+    }
+
+    /** Sets the heap space at which the ended runs of a shard are archived. For tests. */
+    public void archiveAt(long bytes) {
+        archive.maxEndedBytes = bytes;
+    }
+
+    /** Restores expired runs until the queue has enough for a purge, and returns the first due entries. */
+    private List<StoredRun> restoreExpired(int limit) {
+        boolean hasMore = true;
+        while (hasMore && dueEntries(ENDED_QUEUE).limit(limit).count() < limit) {
+            hasMore = archive.restoreExpired();
+        }
+        return dueEntries(ENDED_QUEUE).limit(limit).toList();
+    }
+
+    @Override
     public int purge(int limit) {
         int purged = 0;
-        Map<RunShard, List<StoredRun>> expiredByShard =
-                dueEntries(ENDED_QUEUE).limit(limit).collect(Collectors.groupingBy(each -> shard(each.key())));
-        for (Map.Entry<RunShard, List<StoredRun>> batch : expiredByShard.entrySet()) {
-            List<Message> lost = new ArrayList<>();
-            purged += change(batch.getKey(), shard -> removeExpired(shard, batch.getValue(), lost));
-            UnreadMessages.reportExpired(lost, environment);
-            batch.getValue().forEach(queue(ENDED_QUEUE)::remove);
+        // Stale entries, such as those of deleted runs, do not count towards the limit.
+        for (List<StoredRun> due = restoreExpired(limit); !due.isEmpty(); due = restoreExpired(limit - purged)) {
+            Map<RunShard, List<StoredRun>> byShard =
+                    due.stream().collect(Collectors.groupingBy(each -> shard(each.key())));
+            for (Map.Entry<RunShard, List<StoredRun>> batch : byShard.entrySet()) {
+                List<Message> lost = new ArrayList<>();
+                purged += change(batch.getKey(), shard -> removeExpired(shard, batch.getValue(), lost));
+                UnreadMessages.reportExpired(lost, environment);
+                batch.getValue().forEach(endedQueue()::remove);
+            }
         }
         return purged;
     }
@@ -761,6 +788,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public void close() {
+        archive.isClosed = true;
         shards.forEach(Checkpoints::release);
     }
 }

@@ -6,7 +6,9 @@ import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.internal.StoreChoice;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,6 +51,9 @@ final class RunShard implements StoreChoice {
 
     /** The unfinished runs that a restore has brought back, and that wait for an operator. */
     private final Set<UUID> restored = new HashSet<>();
+
+    /** The number of this shard's runs in the archive, by {@link ArchiveReader#labelOf}. */
+    private final Map<String, Long> archived = new HashMap<>();
 
     private boolean paused;
 
@@ -120,13 +125,31 @@ final class RunShard implements StoreChoice {
      */
     @Atomic
     void change(Runnable work) {
-        work.run();
+        runUnsearched(work);
     }
 
     /** Reads committed state. Without {@code readOnly}, storing the work's result could count as a change. */
     @Checkpointed(readOnly = true)
     void read(Runnable work) {
-        work.run();
+        runUnsearched(work);
+    }
+
+    /**
+     * Hands the work to unwoven code while the undo log is paused. Woven code would otherwise search all that the work
+     * refers to for arrays of the state. That takes a sixth of a run's time, and a shard has no arrays.
+     */
+    private static void runUnsearched(Runnable work) {
+        UndoLog undoLog = UndoLog.pause();
+        try {
+            handOver(undoLog, work);
+        } finally {
+            UndoLog.resume(undoLog);
+        }
+    }
+
+    /** A woven method looks for the undo log when it begins. */
+    private static void handOver(@Nullable UndoLog undoLog, Runnable work) {
+        CallingThread.runWith(undoLog, work);
     }
 
     // ---- Reading runs and records
@@ -160,6 +183,26 @@ final class RunShard implements StoreChoice {
     Entry last(StoredRun run) {
         List<Entry> entries = records.getOrDefault(run.id(), List.of());
         return entries.isEmpty() ? null : entries.get(entries.size() - 1);
+    }
+
+    /** Returns the time of a run's latest record. */
+    long changed(StoredRun run) {
+        Entry last = last(run);
+        return last == null ? run.created() : last.time();
+    }
+
+    long payloadBytes(StoredRun run) {
+        long bytes = 0;
+        for (Entry each : records.getOrDefault(run.id(), List.of())) {
+            bytes += each.payload().length();
+        }
+        return bytes;
+    }
+
+    List<RunStore.Count> archivedCounts() {
+        List<RunStore.Count> counts = new ArrayList<>();
+        archived.forEach((label, count) -> counts.add(ArchiveReader.count(label, count)));
+        return counts;
     }
 
     // ---- Messages
@@ -200,6 +243,12 @@ final class RunShard implements StoreChoice {
             messages.add(each.withoutPayload());
         }
         return messages;
+    }
+
+    List<RunStore.Message> wholeMessages(String id) {
+        return letters.getOrDefault(id, Map.of()).values().stream()
+                .map(Letter::toMessage)
+                .toList();
     }
 
     /** Returns the messages that a run has not received, without their payloads. */
@@ -281,12 +330,29 @@ final class RunShard implements StoreChoice {
 
     @Journaled
     void remove(String id, UUID run) {
-        StoredRun removed = runs.remove(id);
+        StoredRun removed = runs.get(id);
         if (removed != null) {
             letters.remove(FolderRunStore.mapKey(removed.name() + RunStore.Message.RETIRED, removed.key()));
         }
+        evict(id, run);
+    }
+
+    /** Removes a run, but leaves its retired letters, which expire by themselves. */
+    @Journaled
+    void evict(String id, UUID run) {
+        runs.remove(id);
         records.remove(run);
         letters.remove(id);
+    }
+
+    @Journaled
+    void countArchived(String label, int change) {
+        long count = archived.getOrDefault(label, 0L) + change;
+        if (count == 0) {
+            archived.remove(label);
+        } else {
+            archived.put(label, count);
+        }
     }
 
     // ---- Restored runs, and the pause of the store

@@ -186,6 +186,11 @@ public interface RunStore extends AutoCloseable {
     /** Deletes an ended run with its records and messages. Returns false if it has not ended or is gone. */
     boolean delete(StoredRun run);
 
+    /** Moves some ended runs out of the heap, and returns whether it has. Not for use in a transaction. */
+    default boolean archive() {
+        return false;
+    }
+
     /**
      * Deletes some ended runs that are due, each atomically with its records, and returns their number. Reports their
      * unread messages.
@@ -256,7 +261,7 @@ public interface RunStore extends AutoCloseable {
             return List.of();
         }
 
-        /** Returns the stored names and keys that have messages of the application, received or not. */
+        /** Returns the stored names and keys that may have unread messages of the application. */
         List<Address> addresses();
 
         /** Reads a listed message with its payload; null if it is gone. */

@@ -70,7 +70,9 @@ public record StoredRecord(
         /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
         RETRY,
         /** A step is about to make a call that must not be repeated. The step's next record ends the doubt. */
-        BEGIN
+        BEGIN,
+        /** The body has replied to a message. The payload has the id of that message, and the value. */
+        REPLY
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,12 @@ public record StoredRun(
     /** A run is suspect once it has been claimed this many times without progress. */
     public static final int SUSPECT_CLAIMS = 3;
 
+    /** The {@link #keep} of a run whose key stays taken: more than a workflow can set, and safe to add to any time. */
+    public static final long UNTIL_DELETED = TimeUnit.DAYS.toMillis(366_000);
+
+    /** Replaces a {@code keep} that is not set, for everything that does not hold a key. */
+    public static final long DEFAULT_KEEP = TimeUnit.DAYS.toMillis(1);
+
     /** The reason of a run that waits for its next attempt. */
     public static final String RETRYING = "failed attempt";
 
@@ -48,6 +55,11 @@ public record StoredRun(
      */
     public boolean isSuspect() {
         return claims >= SUSPECT_CLAIMS;
+    }
+
+    /** Returns the retention of a message, or of a run that frees its key, given the {@link #keep} of the workflow. */
+    public static long limit(long keep) {
+        return keep == UNTIL_DELETED ? DEFAULT_KEEP : keep;
     }
 
     /** Returns the name and version, as {@link RunStore#claim(java.util.Set, int, boolean)} takes them. */

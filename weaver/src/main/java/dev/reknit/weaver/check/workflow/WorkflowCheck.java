@@ -39,7 +39,7 @@ public final class WorkflowCheck implements Check {
         }
         for (String attribute : List.of("keep", "keepFailed")) {
             String keep = subject.annotation().text(attribute);
-            if (!isRetention(keep)) {
+            if (!isRetention(keep) && !(keep.isEmpty() && attribute.equals("keep"))) {
                 problems.error(subject, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
             }
         }

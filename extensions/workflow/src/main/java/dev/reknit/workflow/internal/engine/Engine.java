@@ -102,6 +102,9 @@ public final class Engine implements RunOwner {
     /** The latch of each caller that awaits a run, with the id of that run. {@link #signal} opens them. */
     private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
 
+    /** The messages whose senders wait for a reply. */
+    final Set<Question> questions = ConcurrentHashMap.newKeySet();
+
     /**
      * Runs that this process owns without executing them, because the store failed. No process can claim such a run
      * while its owner lives, so each {@link #dispatch} tries its release again.
@@ -425,6 +428,19 @@ public final class Engine implements RunOwner {
         upkeepWakeups.release();
     }
 
+    /**
+     * Moves some ended runs out of the heap, and returns whether it has. The threads that end runs do that, so that
+     * they cannot outpace it.
+     */
+    boolean archive() {
+        try {
+            return !Thread.currentThread().isInterrupted() && store.archive();
+        } catch (RuntimeException | Error failure) {
+            report(failure);
+            return false;
+        }
+    }
+
     void releaseLater(StoredRun run, Halt halt) {
         unreleased.put(run, halt);
     }
@@ -472,7 +488,18 @@ public final class Engine implements RunOwner {
         watchers.remove(latch);
     }
 
-    /** Wakes the callers that await a run, after an execution of it has ended in this process. */
+    @Override
+    public void replied(StoredRun run, byte[] payload) {
+        boolean isAwaited = false;
+        for (Question each : questions) {
+            isAwaited |= each.offer(run, payload);
+        }
+        if (isAwaited) {
+            signal(run);
+        }
+    }
+
+    /** Wakes the callers that await a run, after an execution of it has ended or replied in this process. */
     void signal(StoredRun run) {
         upkeep.markCountsStale();
         watchers.forEach((latch, id) -> {

@@ -1,7 +1,11 @@
 package dev.reknit.workflow.internal.engine;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunProgress;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.StepFailedException;
@@ -18,14 +22,18 @@ import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.operator.StepCompletion;
+import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Misuses;
 import dev.reknit.workflow.internal.values.Values;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -197,6 +205,53 @@ public final class RunHandle implements WorkflowRun {
         new Operations(store).apply(Action.DELETE, current());
     }
 
+    // ---- Asking
+
+    @Override
+    @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
+    public <T> Optional<T> ask(String name, Object payload, String id, Class<T> type, Duration timeout) {
+        Misuses.checkMessage(payload, id);
+        Misuses.checkedMessageName(name);
+        Values values = valuesOf(type);
+        Objects.requireNonNull(timeout, "timeout");
+        if (Execution.current() != null || UndoLog.current() != null || CallingThread.inTransaction()) {
+            throw new RefusedCallException(
+                    "WorkflowRun.ask is called in the body of a workflow, a transaction or a"
+                            + " checkpointed call, which cannot wait. Call it outside, or in a step that is not atomic");
+        }
+        Served receiver = engine.served.values().stream()
+                .filter(each -> each.operation.name().equals(name()))
+                .findAny()
+                .orElseThrow(() ->
+                        new RefusedCallException(name() + " is not served. Pass its receiver to Workflows.serve"));
+        RunOwner.Wait wait = Workers.beginWait();
+        try (wait) {
+            while (true) {
+                byte[] reply = new Question(engine, this, current(), name, id)
+                        .ask(() -> receiver.send(key(), name, payload, id) == Delivery.ACCEPTED, timeout);
+                if (reply != null) {
+                    return Optional.of((T) decodeReply(name, reply, GuardedMethod.boxed(type), values));
+                }
+                StoredRun stopped = current();
+                if (!stopped.isActive()) { // Otherwise an operator has just resumed it.
+                    Object unused = readOutcome(stopped).get(); // Throws unless the run is done.
+                    return Optional.empty();
+                }
+            }
+        }
+    }
+
+    private Object decodeReply(String name, byte[] reply, Class<?> type, Values values) {
+        try {
+            return Objects.requireNonNull(type.cast(values.decode(reply, WaitRecords.ID_BYTES)));
+        } catch (RuntimeException unreadable) {
+            throw new WorkflowException(
+                    "The run " + key() + " of " + name() + " has replied to " + name + " with a value that is not a "
+                            + type.getName() + ". Pass the class of that value",
+                    unreadable);
+        }
+    }
+
     // ---- Awaiting the outcome
 
     @Override
@@ -339,7 +394,7 @@ public final class RunHandle implements WorkflowRun {
         return isStopped() || !current().equals(before);
     }
 
-    private boolean isStopped() {
+    boolean isStopped() {
         return engine.isClosed() || (served != null && served.isStopping());
     }
 

@@ -198,7 +198,14 @@ public final class Served extends WorkflowVersion {
         String name = operation.name();
         Delivery delivery = engine.store
                 .inbox()
-                .send(new Message(WaitRecords.hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
+                .send(new Message(
+                        WaitRecords.hash(name, key, topic, id),
+                        name,
+                        key,
+                        topic,
+                        now,
+                        now + StoredRun.limit(keep),
+                        bytes));
         CallingThread.afterTransaction(() -> engine.messageSent(name, key));
         return delivery;
     }
@@ -248,6 +255,7 @@ public final class Served extends WorkflowVersion {
                     ? execution.execute(start)
                     : engine.simulation.inForeground(() -> execution.execute(start));
         } finally {
+            engine.archive(); // While the execution is registered, since a shutdown waits for that.
             executions.remove(execution);
             engine.signal(execution.run);
             if (hasQueues()) {

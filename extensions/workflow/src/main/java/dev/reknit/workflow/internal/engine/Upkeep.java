@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The periodic tasks of an engine: waking the runs whose message has arrived, publishing slow steps, purging expired
  * runs, and counting the rest. The counts reveal unserved workflows, and blocked runs to replay. The tasks have their
- * own thread, because counting reads all retained runs.
+ * own thread, because counting may read all retained runs.
  *
  * <p>{@link #runBatch} does them at three rates:
  *
@@ -49,6 +49,7 @@ final class Upkeep {
     /** While this process is idle, each retained run delays the next count by this much, up to a maximum. */
     private static final long IDLE_MILLIS_PER_RUN = 15;
 
+    private static final long COUNTED_RUNS_PER_MILLI = 20;
     private static final long MAX_IDLE_MILLIS = 300_000;
 
     private final Engine engine;
@@ -71,6 +72,9 @@ final class Upkeep {
 
     private long nextPurge;
     private long nextIdleCount;
+
+    /** A count of a shared store reads each of its runs, so the interval grows with their number. */
+    private long earliestCount;
 
     Upkeep(Engine engine, Monitoring monitoring, Runnable runAgain) {
         this.engine = engine;
@@ -102,6 +106,7 @@ final class Upkeep {
     /** Forgets when the tasks are due, because the store's time has been put back. */
     synchronized void resetTimes() {
         nextPurge = 0;
+        earliestCount = 0;
         nextIdleCount = 0;
     }
 
@@ -128,6 +133,7 @@ final class Upkeep {
         if (hasWoken) {
             engine.wakeAll();
         }
+        boolean hasMore = engine.archive() || hasWoken;
         engine.queues.dispatchPending();
         long now = store.now();
         publishSlowSteps(now);
@@ -138,7 +144,7 @@ final class Upkeep {
                 .toList();
         boolean isUrgent = startupJustEnded || !newlyServed.isEmpty();
         if (now < nextPurge && !isUrgent) {
-            return hasWoken;
+            return hasMore;
         }
         ofReplaced.values().removeIf(each -> each.releaseIfOrphaned(store));
         int purgedRuns = ChildRetention.purge(store, BATCH);
@@ -149,13 +155,13 @@ final class Upkeep {
         if (Math.max(purgedRuns, purgedMessages) == BATCH) {
             return true;
         }
-        if (isUrgent || countsAreStale || now >= nextIdleCount) {
+        if (isUrgent || (now >= earliestCount && (countsAreStale || now >= nextIdleCount))) {
             countsAreStale = false;
             nextIdleCount = 0; // Count again after the next purge, unless this count finds no blocked run.
             countAndCheckRuns(now, startupJustEnded, newlyServed);
         }
         nextPurge = now + INTERVAL_MILLIS;
-        return engine.queues.sweep() || hasWoken;
+        return engine.queues.sweep() || hasMore;
     }
 
     private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> newlyServed) {
@@ -176,8 +182,9 @@ final class Upkeep {
         if (startupJustEnded) {
             starting.set(false);
         }
+        long runs = counts.stream().mapToLong(Count::runs).sum();
+        earliestCount = store.isShared() ? now + Math.min(MAX_IDLE_MILLIS, runs / COUNTED_RUNS_PER_MILLI) : 0;
         if (counts.stream().noneMatch(each -> each.state() == RunState.BLOCKED)) {
-            long runs = counts.stream().mapToLong(Count::runs).sum();
             nextIdleCount = now + Math.min(MAX_IDLE_MILLIS, runs * IDLE_MILLIS_PER_RUN);
         }
     }

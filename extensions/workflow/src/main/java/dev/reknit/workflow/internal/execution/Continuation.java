@@ -11,6 +11,7 @@ import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.history.Replies;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RecordedValues;
 import java.nio.ByteBuffer;
@@ -169,6 +170,7 @@ public final class Continuation {
         execution.beforeWrite(index);
         execution.accessStore(() -> {
             store.together(() -> {
+                Replies.carryOver(store, run, records, now);
                 store.truncate(run, next.version, keptRecords, retired);
                 store.record(run, first, RunState.RUNNING);
                 store.release(run, RunState.WAITING, now, reason, published);

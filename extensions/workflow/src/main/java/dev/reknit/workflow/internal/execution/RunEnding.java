@@ -213,7 +213,12 @@ public final class RunEnding {
         // Whether a run with unawaited children is compensated depends on whether one of them happens to be running.
         // The time at which the application can reuse its key must not depend on that, so it is always keep.
         boolean mustFreeKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
-        return allowsRetry && !mustFreeKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
+        // The row of a run that an earlier release has started does not show whether its workflow sets keep.
+        long keep = execution.served.keep == StoredRun.UNTIL_DELETED ? StoredRun.UNTIL_DELETED : run.keep();
+        if (execution.served.freesKeyAtOnce(state, run.cancelled())) {
+            keep = StoredRun.limit(keep);
+        }
+        return allowsRetry && !mustFreeKey ? Math.max(keep, execution.served.keepFailed) : keep;
     }
 
     // ---- Releasing a run that has halted

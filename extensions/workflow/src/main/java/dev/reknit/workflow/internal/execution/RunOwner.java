@@ -48,6 +48,9 @@ public interface RunOwner {
     /** Wakes the run with a key, because a message for it has been stored. */
     void messageSent(String workflow, String key);
 
+    /** Passes the payload of a durable reply to the senders in this process that wait for it. */
+    void replied(StoredRun run, byte[] payload);
+
     /** Returns whether this thread can wait without delaying another run. */
     boolean hasSpareThread();
 

@@ -12,6 +12,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.QueuedStart;
+import dev.reknit.workflow.internal.history.Replies;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.values.Values;
@@ -19,8 +20,10 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -71,6 +74,9 @@ public final class Waits {
     private final Operation workflow;
     /** The ids of the messages that the body has received. They stay in the inbox, so each read must skip them. */
     private final Set<UUID> received = new HashSet<>();
+
+    /** By name, the id of the latest message that the body has received, until the body replies to it. */
+    private final Map<String, UUID> unanswered = new HashMap<>();
 
     /** The id of the queued message that has started the run; null once this execution has received a queued one. */
     private @Nullable UUID starter;
@@ -157,11 +163,44 @@ public final class Waits {
                 message -> decode(message, type, values));
         T value = null;
         if (record.kind() == Kind.MESSAGE) {
+            unanswered.put(topic, Objects.requireNonNull(messageId(record.payload())));
             value = decode(record, type, values);
             execution.order.noteReceived(values, record, WaitRecords.ID_BYTES);
         }
         execution.continueAfterWait(record.time());
         return Optional.ofNullable(value);
+    }
+
+    /** Implements {@link Workflows#reply}. */
+    public void reply(String topic, Object value) {
+        int position = execution.nextPositionKeepingTimeout();
+        String name = Replies.PREFIX + topic;
+        UUID message = unanswered.remove(topic);
+        if (message == null) {
+            throw execution.blockAsMisfit(
+                    "it replies to " + topic
+                            + " without an unanswered message; reply once, after Workflows.receive has returned one",
+                    null);
+        }
+        StoredRecord record = replay(position, name);
+        if (record == null) {
+            byte[] encoded;
+            try {
+                Values values = workflow.valuesOf(value.getClass());
+                encoded = values.encode(value);
+                values.decode(encoded, 0);
+            } catch (RuntimeException unsaveable) {
+                throw execution.blockAsMisfit(
+                        "its " + name + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
+            }
+            record = execution.append(
+                    execution.record(position, Kind.REPLY, name, WaitRecords.withId(message, encoded)));
+        }
+        if (!execution
+                .onlyReplays()) { // A replay counts too, because the execution that wrote the record may have halted.
+            execution.engine.replied(execution.run, record.payload());
+        }
+        execution.continueAfterWait(record.time());
     }
 
     /** Records and returns the time at which a series of waits for children ends. A wait must follow at once. */
@@ -290,7 +329,7 @@ public final class Waits {
         UUID overtaken = message.id().equals(starter) || received.contains(starter) ? null : starter;
         execution.appendTogether(record, append -> {
             append.run();
-            inbox.dequeue(message, record.time() + execution.run.keep());
+            inbox.dequeue(message, record.time() + StoredRun.limit(execution.run.keep()));
             if (overtaken != null) {
                 inbox.setSpent(Address.ofQueue(message.name(), message.key()), overtaken, false);
             }

@@ -39,7 +39,9 @@ public abstract class WorkflowVersion {
         this.operation = operation;
         this.receiver = receiver;
         logContext = new LogContext(operation.values.loader);
-        keep = Operation.retentionMillis(operation.workflow().keep(), "keep");
+        String declared = operation.workflow().keep();
+        long byDefault = operation.hasKey() ? StoredRun.UNTIL_DELETED : StoredRun.DEFAULT_KEEP;
+        keep = declared.isEmpty() ? byDefault : Operation.retentionMillis(declared, "keep");
         keepFailed = Operation.retentionMillis(operation.workflow().keepFailed(), "keepFailed");
         patchMark = PatchMarks.of(operation.method);
         mocks = owner.tests().mocks(operation.values.loader);
@@ -82,9 +84,14 @@ public abstract class WorkflowVersion {
         if (run.state().hasEnded() && run.due() <= owner.store().now()) {
             return true; // It has expired, and only waits for the next purge.
         }
-        return switch (run.state()) {
-            case CANCELLED -> !RunReason.of(run).isAbandoned();
-            case FAILED -> run.cancelled() || operation.workflow().restartFailed();
+        return !RunReason.of(run).isAbandoned() && freesKeyAtOnce(run.state(), run.cancelled());
+    }
+
+    /** Returns whether a run that its body has ended in a state frees its key before it expires. */
+    boolean freesKeyAtOnce(RunState state, boolean cancelled) {
+        return switch (state) {
+            case CANCELLED -> true;
+            case FAILED -> cancelled || operation.workflow().restartFailed();
             default -> false;
         };
     }

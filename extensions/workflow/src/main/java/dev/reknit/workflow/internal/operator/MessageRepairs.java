@@ -45,8 +45,8 @@ public record MessageRepairs(RunStore store) {
         checkKeys(run);
         UUID id = WaitRecords.hash(run.name(), run.key(), Misuses.checkedMessageName(topic), senderId);
         long now = store.now();
-        Delivery delivery =
-                store.inbox().send(new Message(id, run.name(), run.key(), topic, now, now + run.keep(), value));
+        Delivery delivery = store.inbox()
+                .send(new Message(id, run.name(), run.key(), topic, now, now + StoredRun.limit(run.keep()), value));
         if (delivery == Delivery.DUPLICATE) {
             return false;
         }

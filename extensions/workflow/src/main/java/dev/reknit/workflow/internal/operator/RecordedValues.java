@@ -26,7 +26,7 @@ public final class RecordedValues {
 
     private RecordedValues() {}
 
-    /** Returns the arguments, results and received payloads in a history. */
+    /** Returns the arguments, results, received payloads and replies in a history. */
     public static List<Recorded> in(List<StoredRecord> history) {
         return history.stream()
                 .filter(each -> offset(each) != NO_VALUE)
@@ -39,6 +39,7 @@ public final class RecordedValues {
         return switch (record.kind()) {
             case START -> 0;
             case PATCH -> record.name().equals(CONTINUATION) ? CONTINUATION_HEADER_BYTES : NO_VALUE;
+            case REPLY -> WaitRecords.ID_BYTES;
             case RESULT, ROLLBACK -> record.position() > 0 ? record.valueOffset() : NO_VALUE;
             case MESSAGE ->
                 record.name().equals(StoredRun.RECEIVING + Message.INTERNAL)

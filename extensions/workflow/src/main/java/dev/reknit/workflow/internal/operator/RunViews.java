@@ -6,6 +6,7 @@ import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Awaited;
 import dev.reknit.workflow.internal.RunReader.Detail;
 import dev.reknit.workflow.internal.RunReader.Entry;
+import dev.reknit.workflow.internal.RunReader.Query;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
 import dev.reknit.workflow.internal.RunStore.Count;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Converts stored runs and records into the types of {@link RunReader}. */
 public final class RunViews {
@@ -150,6 +152,12 @@ public final class RunViews {
         return new Summary(run, Activity.NONE, run.created(), "", 0, 0, "", "", "");
     }
 
+    /** Returns the query that selects the same runs as {@link RunReader#list}. */
+    public static Query queryAfter(@Nullable String name, @Nullable RunState state, String afterName, String afterKey) {
+        Run after = new Run(afterName, afterKey, 0, RunState.DONE, 0, 0, false, "");
+        return new Query(name == null ? "" : name, state, "", Long.MIN_VALUE, false, false, after);
+    }
+
     /** Lists all runs, and reads them page by page. */
     public static Stream<Run> all(RunReader reader) {
         return Stream.iterate(reader.list(null, null, "", "", PAGE), page -> !page.isEmpty(), page -> {
@@ -161,15 +169,24 @@ public final class RunViews {
 
     /** Counts runs by workflow version and state. */
     public static List<Count> count(Stream<Run> runs) {
+        return sum(runs.map(RunViews::count));
+    }
+
+    public static Count count(Run run) {
+        return new Count(run.name(), run.version(), run.state(), 1, dueOf(run));
+    }
+
+    /** Adds up the counts of each workflow version and state. */
+    public static List<Count> sum(Stream<Count> parts) {
         Map<String, Count> counts = new TreeMap<>();
-        runs.forEach(run -> counts.merge(
-                run.name() + "#" + run.version() + run.state(),
-                new Count(run.name(), run.version(), run.state(), 1, dueOf(run)),
+        parts.forEach(part -> counts.merge(
+                part.name() + "#" + part.version() + part.state(),
+                part,
                 (sum, one) -> new Count(
                         sum.name(),
                         sum.version(),
                         sum.state(),
-                        sum.runs() + 1,
+                        sum.runs() + one.runs(),
                         Math.min(sum.oldestDue(), one.oldestDue()))));
         return List.copyOf(counts.values());
     }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.internal.Hooks;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the transaction of the current thread, binds its environment, and rethrows its exceptions. */
 public final class CallingThread {
@@ -37,6 +38,16 @@ public final class CallingThread {
     public static boolean inOwnTransaction() {
         return AtomicUnit.current() != null
                 || Deciders.of(Environment.current()).current() != null;
+    }
+
+    /** Resumes a paused undo log for the duration of some work. */
+    public static void runWith(@Nullable UndoLog paused, Runnable work) {
+        UndoLog.resume(paused);
+        try {
+            work.run();
+        } finally {
+            UndoLog unused = UndoLog.pause();
+        }
     }
 
     @SuppressWarnings("unchecked") // The workflow method declares the exception.

@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.StateCaptureException;
 import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.StoredRun;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Recognizes the exceptions with which Reknit reports a wrong use of workflows, and creates some of them. */
@@ -44,6 +45,11 @@ public final class Misuses {
         return new RefusedCallException(
                 "The run " + run.key() + " of " + run.name()
                         + " is still being cancelled. Start it again after its end, outside of the transaction that cancels it");
+    }
+
+    public static void checkMessage(Object payload, String id) {
+        Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
+        Objects.requireNonNull(id, "The id of the message is null. Pass a unique string, such as a random UUID");
     }
 
     public static String checkedMessageName(String name) {

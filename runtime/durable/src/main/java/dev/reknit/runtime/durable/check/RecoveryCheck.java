@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * initializers, codecs, constructors of records, {@code hashCode} and comparators. Not thread-safe.
  */
 public final class RecoveryCheck {
-    /** The name of the objects in which the workflow extension keeps its runs. */
+    /** Begins the names of the objects in which the workflow extension keeps its runs. */
     static final String RUNS = "reknit.runs";
 
     /** Finds the durable classes that may recover a stored object. */
@@ -135,7 +135,7 @@ public final class RecoveryCheck {
 
     /** Returns the difference for stored objects that no class would recover. */
     static Difference unclaimed(String name, @Nullable String objection) {
-        if (name.equals(RUNS)) {
+        if (name.startsWith(RUNS)) {
             return uncheckedRuns();
         }
         return new Difference(

@@ -30,6 +30,9 @@ final class Removal {
     /** Whether the object had unsaved changes or stored data. A field, since the checkpoint writer may set it. */
     private boolean existed;
 
+    /** Whether the caller need not wait for the tombstone, because a recovery would append it again. */
+    private boolean skipsFsync;
+
     Removal(DurableStore store, List<Identity> identities) {
         this.store = store;
         this.identities = identities;
@@ -71,6 +74,10 @@ final class Removal {
             boolean hasNoFiles = identities.stream()
                     .allMatch(each -> store.checkpointIndex().of(each).isEmpty());
             if (hasNoFiles) {
+                // The runtime removes many of its own objects in one transaction, whose commit is already durable.
+                skipsFsync = live.stream()
+                        .anyMatch(each ->
+                                isClosedByUnit(each) && each.context().type().isOfRuntime());
                 appendTombstones();
             } else {
                 withFiles = store.submit(this::removeWithFiles);
@@ -113,7 +120,9 @@ final class Removal {
             long position =
                     store.directory().giveUp(store.storage(), found, /* erases= */ false); // Appends the record.
             store.resolver().forget(current);
-            store.storage().awaitDurable(position);
+            if (!skipsFsync) {
+                store.storage().awaitDurable(position);
+            }
             store.context().extensions().forEach(StoreExtension::removed);
         }
     }

@@ -226,10 +226,23 @@ public final class Durables {
     }
 
     public KeyedObjects keyed(DurableClass type) {
-        StoreSettings settings = stores().settings(type.store(), type.type().getClassLoader());
-        ObjectCache cache = caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
+        ObjectCache cache = cacheOf(type);
         boolean replicated = homes.isReplicated(type);
-        return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache, replicated));
+        return keyed.computeIfAbsent(
+                type.type(), any -> new KeyedObjects(this, type, cache, replicated, /* isCached= */ true));
+    }
+
+    /**
+     * Returns keyed objects that stay in memory only while they are in use, and so displace no others. For a class of
+     * the runtime that journals all its changes, and whose objects may be in several unshared stores.
+     */
+    public KeyedObjects uncached(DurableClass type) {
+        return new KeyedObjects(this, type, cacheOf(type), /* replicated= */ false, /* isCached= */ false);
+    }
+
+    private ObjectCache cacheOf(DurableClass type) {
+        StoreSettings settings = stores().settings(type.store(), type.type().getClassLoader());
+        return caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
     }
 
     /** Returns the live object with an identity, or null. Opens no store. */

@@ -18,6 +18,7 @@ import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +48,9 @@ public final class KeyedObjects {
     /** Whether other processes can remove an object while it is cached here. */
     private final boolean replicated;
 
+    /** Whether loaded objects enter the cache. */
+    private final boolean isCached;
+
     private final Class<?> keyType;
     /** The constructor that takes the key, or no argument if the class has no key; null if there is none. */
     private final @Nullable Constructor<?> constructor;
@@ -66,12 +70,13 @@ public final class KeyedObjects {
     /** Created by the first removal that joins a transaction. A race only creates a second one. */
     private volatile @Nullable CheckpointGate removalGate;
 
-    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated) {
+    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated, boolean isCached) {
         Class<?> declared = DurableClass.keyType(type.type());
         this.durables = durables;
         this.type = type;
         this.cache = cache;
         this.replicated = replicated;
+        this.isCached = isCached;
         this.keyType = declared == null ? String.class : declared;
         this.constructor = KeyConstructors.of(type.type());
     }
@@ -192,7 +197,9 @@ public final class KeyedObjects {
                     + ". Construct that class, and assign the key to its @Key field unchanged");
         }
         ObjectCache.Entry entry = new ObjectCache.Entry(entries, key, adopted);
-        cache.add(entry);
+        if (isCached) {
+            cache.add(entry);
+        }
         return entry;
     }
 
@@ -271,6 +278,11 @@ public final class KeyedObjects {
     }
 
     // ---- keys
+
+    /** Returns the first stored keys that follow a given one. */
+    public List<String> keys(String after, int limit) {
+        return durables.home(type).keys(type, after, limit);
+    }
 
     /** Returns the identity for a key or its text. */
     public Identity identity(Object key) {
