@@ -86,19 +86,19 @@ public interface Residence {
         }
     }
 
-    /**
-     * Has a check run before the writes to a keeper's tracked parts, for as long as the caller refers to it.
-     *
-     * @param check receives the part, and throws to reject the write
-     */
-    static void guardWrites(Keeper keeper, Consumer<Object> check) {
-        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
-        ScopeSlot.hasWriteGuards = true;
+    /** Protects the tracked parts of a shared object from changes without its lock. */
+    interface Guard {
+        /** Throws to reject a write to a part. */
+        void checkWrite(Object part);
+
+        /** Called before a call first logs or copies a part, and so may change it. Must not throw. */
+        void beforeUse(Marked part);
     }
 
-    /** Returns whether the store has {@code shared = exact}. */
-    default boolean isExact() {
-        return false;
+    /** Has a guard see the writes to a keeper's tracked parts, for as long as the caller refers to it. */
+    static void guardWrites(Keeper keeper, Guard guard) {
+        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), guard);
+        ScopeSlot.hasWriteGuards = true;
     }
 
     /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
@@ -137,7 +137,7 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         default void beforeCommit(UndoLog log, int from) {}
 
-        /** Returns a hash of the changes that the call has made so far to the parts of exact stores. */
+        /** Returns a hash of the changes that the call has made so far to the parts of shared objects. */
         default long hashOfExactChanges(UndoLog log) {
             return 0;
         }
