@@ -321,7 +321,7 @@ public final class PostgresRunStore implements RunStore {
                 == 0) {
             throw new FencedException(run);
         }
-        inbox.retire(retired, now() + run.keep());
+        inbox.retire(retired, now() + StoredRun.limit(run.keep()));
     }
 
     private static boolean isReleased(Connection connection, UUID id, long epoch, RunState state) throws SQLException {
@@ -359,6 +359,14 @@ public final class PostgresRunStore implements RunStore {
         return workflows.stream()
                 .mapToLong(each -> Long.parseLong(each.substring(each.lastIndexOf('#') + 1)))
                 .toArray();
+    }
+
+    @Override
+    public List<StoredRun> owned() {
+        String sql = "select " + COLUMNS + " from reknit_run where store = ? and " + ACTIVE + " and owner = ?";
+        return call(
+                "list runs",
+                (connection, again) -> Sql.list(connection, sql, PostgresRunStore::run, store, ownerName()));
     }
 
     @Override

@@ -138,7 +138,9 @@ public final class RunEnding {
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));
         if (execution.background) {
-            engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
+            boolean isDeclared = execution.workflow.workflow().failOn().length > 0;
+            WorkflowCode code = isDeclared ? WorkflowCode.WORKFLOW_FAILED_AS_DECLARED : WorkflowCode.WORKFLOW_FAILED;
+            engine.publish(code.with(run.name(), run.key(), reason), isDeclared ? null : failure);
         }
     }
 
@@ -211,7 +213,12 @@ public final class RunEnding {
         // Whether a run with unawaited children is compensated depends on whether one of them happens to be running.
         // The time at which the application can reuse its key must not depend on that, so it is always keep.
         boolean mustFreeKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
-        return allowsRetry && !mustFreeKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
+        // The row of a run that an earlier release has started does not show whether its workflow sets keep.
+        long keep = execution.served.keep == StoredRun.UNTIL_DELETED ? StoredRun.UNTIL_DELETED : run.keep();
+        if (execution.served.freesKeyAtOnce(state, run.cancelled())) {
+            keep = StoredRun.limit(keep);
+        }
+        return allowsRetry && !mustFreeKey ? Math.max(keep, execution.served.keepFailed) : keep;
     }
 
     // ---- Releasing a run that has halted
@@ -307,6 +314,9 @@ public final class RunEnding {
         String misuse = cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "";
         if (reason.startsWith(RunReason.NO_HEAP)) {
             return "is blocked: " + reason + ". It continues by itself";
+        }
+        if (new RunReason(reason).isInDoubt()) {
+            return "is blocked: " + reason + ". Complete the step with reknit runs if it has, or else retry it";
         }
         String remedy = new RunReason(reason).isMisfit()
                 ? ". It continues by itself once its code is restored or fixed"
