@@ -25,15 +25,21 @@ public @interface Workflow {
     int version() default 1;
 
     /**
-     * The exceptions that fail a run and compensate its steps, with their subclasses, such as
-     * {@code failOn = Declined.class}. Any other exception that ends the body blocks the run until it is fixed. By
-     * default, only a fixed list of programming errors blocks it. A call that Reknit has rejected always does, also as
-     * a cause. Only the rejection of a key that is in use may be wrapped in an exception that fails the run.
+     * The exceptions that fail a run and compensate its steps, with their subclasses, such as {@code failOn =
+     * Declined.class}. Any other exception that ends the body blocks the run until it is fixed. A workflow with undo
+     * methods must set this attribute. While it is empty, a run that has nothing to compensate fails with any exception
+     * but the typical programming errors. A call that Reknit has rejected always blocks the run, also as a cause. Only
+     * the rejection of a key that is in use may be wrapped in an exception that fails the run.
      */
     Class<? extends Exception>[] failOn() default {};
 
-    /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}; at least a second. */
-    String keep() default "24h";
+    /**
+     * How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}; at least a second. Afterwards
+     * the key starts a new run. By default, a run that holds a {@link Key} is retained until it is deleted, so a
+     * repeated call always gets its outcome. Any other run, and a message that waits for a run, is retained for 24
+     * hours.
+     */
+    String keep() default "";
 
     /**
      * How long a run is retained if it failed without compensating a step, so that an operator can retry the run. If
