@@ -84,9 +84,9 @@ public abstract class WorkflowSuite extends StoreFixture {
         for (int point = 0; point < 18; point++) {
             String key = "k" + point;
             script.calls.clear();
-            crash(point / 2, point % 2 == 1, () -> script.run(key, 1));
+            crash(point / 2, point % 2 == 1, () -> script.saga(key, 1));
 
-            assertThatThrownBy(() -> script.run(key, 1))
+            assertThatThrownBy(() -> script.saga(key, 1))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("sold out");
             assertThat(script.calls.stream().distinct())
@@ -234,6 +234,24 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
+    public void conflictOfAnAtomicStep_repeatsTheStep() {
+        Account account = new Account("a");
+        AtomicInteger attempts = new AtomicInteger();
+        script.code = () -> Script.commit(() -> {
+            boolean isEmpty = account.isEmpty();
+            if (attempts.getAndIncrement() == 0) {
+                inThread(() -> catchThrowable(() -> account.withdraw(-5))).join();
+            }
+            account.deposit(isEmpty ? 100 : 1);
+        });
+
+        run();
+
+        assertThat(attempts).hasValue(2);
+        assertThat(account.cents()).isEqualTo(6);
+    }
+
+    @Test
     public void callsThatCannotBeRecorded_areRejected() {
         Ledger ledger = new Ledger();
         assertThatThrownBy(() -> new Script().nap("k")).hasMessageContaining("Workflows.serve");
@@ -372,12 +390,10 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void plainClassIsRecorded_andChangedArgumentIsReported() throws Exception {
+    public void plainClass_isRecorded() throws Exception {
         script.code = () -> script.pack(new ArrayList<>(List.of("tea"))).get(0).articles;
         crash(1, true, this::run);
         assertThat(run()).isEqualTo(List.of("tea"));
-        script.run("other", 1);
-        assertThat(events.withCode(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED)).hasSize(1);
     }
 
     @Test

@@ -78,7 +78,14 @@ public final class Rollback {
 
     /** Decides which changes stay because of other threads, and removes their touches. */
     void separate(List<Touch> touched) {
-        left = log.threads.decide(failures, touched, spared);
+        ArgumentParts arguments = log.scopes().argumentParts;
+        Set<Object> unrestored = spared;
+        if (arguments != null && !arguments.outsideState.isEmpty()) { // Their tracked changes are still undone.
+            unrestored = Collections.newSetFromMap(new IdentityHashMap<>());
+            unrestored.addAll(spared);
+            unrestored.addAll(arguments.outsideState);
+        }
+        left = log.threads.decide(failures, touched, unrestored);
     }
 
     /** Undoes, counts and drops the newest entry. */
@@ -101,17 +108,20 @@ public final class Rollback {
 
     /** Returns whether the newest entry is that of a spared object. */
     private boolean sparesLast() {
-        if (spared.isEmpty()) {
+        boolean keepsTransients = log.scopes().keepsTransients;
+        if (spared.isEmpty() && !keepsTransients) {
             return false;
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        return spared.contains(entry.changed());
+        return spared.contains(entry.changed()) || (keepsTransients && entry.isOfTransient());
     }
 
-    /** Returns whether an object keeps its changes, because a woven library has made them outside the state. */
+    /** Returns whether an object keeps its changes, because it is an argument or a library's, and not state. */
     public boolean isOutsideState(Object object) {
-        return CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object);
+        ArgumentParts arguments = log.scopes().argumentParts;
+        return (arguments != null && arguments.outsideState.contains(object))
+                || (CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object));
     }
 
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */
@@ -239,8 +249,17 @@ public final class Rollback {
         snapshots = List.of();
     }
 
-    /** Has the changes that have stayed saved like those made outside of calls. {@code lock} is that of the receiver. */
-    void announceConflicts(@Nullable InstanceLock lock) {
+    /**
+     * Invalidates the reads that atomic calls may have made of the undone changes, and has the changes that have stayed
+     * saved like those made outside of calls. {@code lock} is that of the receiver.
+     */
+    void announce(@Nullable InstanceLock lock) {
+        HeldLocks unit = log.unit();
+        if (restored > 0 && unit != null) {
+            unit.hasUndoneChanges = true;
+        } else if (restored > 0 && lock != null) {
+            lock.changed();
+        }
         if (conflicts.isEmpty()) {
             return;
         }

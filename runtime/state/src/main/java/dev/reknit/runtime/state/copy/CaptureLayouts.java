@@ -1,8 +1,12 @@
 package dev.reknit.runtime.state.copy;
 
+import dev.reknit.OwnsState;
+import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.Codec;
@@ -11,14 +15,26 @@ import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
 import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.fields.Ephemerals;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Timer;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes and caches how each class is copied for a rollback: its {@link CaptureLayout}. Fields are accessed with the
@@ -26,12 +42,34 @@ import java.util.function.Function;
  */
 public final class CaptureLayouts {
     private static final MethodHandles.Lookup OWN = MethodHandles.lookup();
+    private static final String RUNTIME = "dev.reknit.runtime.";
 
     private final MethodHandles.Lookup woven;
-    private final boolean isAtomic;
 
     private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
     private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
+    private final ClassValue<Origin> origins = cache(this::findOrigin);
+    private final ClassValue<Boolean> resources = cache(CaptureLayouts::isResource);
+
+    /** Whose class an object has, for {@link Declarations}. */
+    enum Origin {
+        APPLICATION,
+        /** Also the caches and lazy values that are rolled back like the JDK's containers. */
+        JDK,
+        METER,
+        /** A proxy or a mock. */
+        GENERATED,
+        /** An application's subclass of a library's class. */
+        SUBCLASS,
+        /** A library's collection, map, entry or record. Its contents are the application's. */
+        CONTAINER,
+        LIBRARY;
+
+        /** Returns false for the containers, which only pass on the declaration of the field that holds them. */
+        boolean hasOwnFields() {
+            return this != JDK && this != CONTAINER;
+        }
+    }
 
     /**
      * Creates an empty cache.
@@ -39,19 +77,13 @@ public final class CaptureLayouts {
      * @param woven the lookup of the woven class, for modules that are not open to this one
      */
     public CaptureLayouts(MethodHandles.Lookup woven) {
-        this(woven, /* isAtomic= */ false);
-    }
-
-    /** Creates an empty cache. An atomic call may change durable state, so it rolls back every field that is saved. */
-    public CaptureLayouts(MethodHandles.Lookup woven, boolean isAtomic) {
         this.woven = woven;
-        this.isAtomic = isAtomic;
     }
 
-    private static ClassValue<CaptureLayout> cache(Function<Class<?>, CaptureLayout> how) {
+    private static <V> ClassValue<V> cache(Function<Class<?>, V> how) {
         return new ClassCache<>() {
             @Override
-            protected CaptureLayout computeValue(Class<?> type) {
+            protected V computeValue(Class<?> type) {
                 return how.apply(type);
             }
         };
@@ -67,6 +99,66 @@ public final class CaptureLayouts {
      */
     CaptureLayout ofReceiver(Class<?> type) {
         return receiverLayouts.get(type);
+    }
+
+    Origin originOf(Class<?> type) {
+        return origins.get(type);
+    }
+
+    /**
+     * Returns whether a transient field that holds an object is left alone: the object is a resource, a lock, a bean,
+     * an ephemeral object, or a library's thread-safe one.
+     */
+    public boolean isService(@Nullable Object object) {
+        if (object == null) {
+            return false;
+        }
+        Origin origin = originOf(object.getClass());
+        return resources.get(object.getClass())
+                || origin == Origin.METER
+                || (origin != Origin.JDK && !(object instanceof Tracked) && Host.isComponent(object))
+                || (origin != Origin.JDK && origin != Origin.APPLICATION && ThreadSafety.isThreadSafe(object));
+    }
+
+    private static boolean isResource(Class<?> type) {
+        boolean isContainer = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+        boolean isActive = Stream.of(
+                        AutoCloseable.class,
+                        Executor.class,
+                        Future.class,
+                        Thread.class,
+                        Timer.class,
+                        Process.class,
+                        Semaphore.class,
+                        CountDownLatch.class,
+                        ThreadLocal.class)
+                .anyMatch(each -> each.isAssignableFrom(type));
+        return (isActive && !isContainer)
+                || type.getName().startsWith("java.util.concurrent.locks.")
+                || (!TypeRules.isJdk(type) && Ephemerals.includes(type));
+    }
+
+    private Origin findOrigin(Class<?> type) {
+        if (type.isArray()
+                || TypeRules.isJdk(type)
+                || TrackedCollection.class.isAssignableFrom(type)
+                || CacheCodec.isInPackage(type)
+                || (type.getName().startsWith("kotlin.") && type.getName().endsWith("LazyImpl"))) {
+            return Origin.JDK;
+        } else if (Libraries.hasLibraryState(type) && ThreadSafety.isMeter(type)) {
+            return Origin.METER;
+        } else if (GeneratedClasses.bean(type) != type) {
+            return Origin.GENERATED;
+        } else if (isOfApplication(type) || Libraries.isNamed(type)) {
+            Origin parent = originOf(type.getSuperclass());
+            boolean isOwn = parent == Origin.JDK || parent == Origin.APPLICATION || Libraries.isNamed(type);
+            return isOwn ? Origin.APPLICATION : Origin.SUBCLASS;
+        }
+        boolean isContainer = type.isRecord()
+                || Collection.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type)
+                || Map.Entry.class.isAssignableFrom(type);
+        return isContainer ? Origin.CONTAINER : Origin.LIBRARY;
     }
 
     private CaptureLayout layoutByRules(Class<?> type) {
@@ -120,15 +212,28 @@ public final class CaptureLayouts {
                     .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
             hasUnwovenSubclass |= !logged.woven();
-            List<Field> transients = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> isTransientDataOfLibrary(field, type) && !logged.logs(field, isExtendedByUnwoven))
-                    .toList();
+            List<Field> transients = new ArrayList<>(0);
+            List<Field> unsaved = new ArrayList<>(0);
+            // The transient fields of Reknit's own classes, such as tracked collections, are their bookkeeping.
+            for (Field field : each.getName().startsWith(RUNTIME) ? new Field[0] : each.getDeclaredFields()) {
+                FieldRole role = Libraries.role(field, type);
+                if (role.isRolledBack() && role != FieldRole.PLAIN && !logged.logs(field, isExtendedByUnwoven)) {
+                    if (!role.isOnlyRolledBack() && !isOfApplication(each)) {
+                        transients.add(field);
+                    } else if (logged.isOpen(field) || isExtendedByUnwoven) { // Barriers log the others.
+                        (field.isAnnotationPresent(OwnsState.class) ? transients : unsaved).add(field);
+                    }
+                }
+            }
             try {
                 if (!fields.isEmpty()) {
                     codecs.add(FieldsCodec.of(lookupIn(each), fields, /* isTransient= */ false));
                 }
                 if (!transients.isEmpty()) {
                     codecs.add(FieldsCodec.of(lookupIn(each), transients, /* isTransient= */ true));
+                }
+                if (!unsaved.isEmpty()) {
+                    codecs.add(FieldsCodec.ofUnsaved(lookupIn(each), unsaved, this::isService));
                 }
             } catch (IllegalAccessException closed) {
                 return CaptureLayout.refused(closedTo(each));
@@ -147,21 +252,9 @@ public final class CaptureLayouts {
         return new CaptureLayout(List.copyOf(codecs), null);
     }
 
-    /**
-     * Returns whether a field is no state by its declaration, but is in an object of this type, because a library may
-     * keep data in transient fields. A class that was compiled with the application is no library here.
-     */
-    private boolean isTransientDataOfLibrary(Field field, Class<?> type) {
-        return !FollowedFields.isState(field)
-                && FollowedFields.isStateOf(type, field)
-                && !Libraries.isCompiledWith(
-                        field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic);
-    }
-
     /** Returns whether the user can annotate the fields of a class. */
     boolean isOfApplication(Class<?> type) {
-        return !Libraries.isLibrary(type)
-                || Libraries.isCompiledWith(type, woven.lookupClass(), /* byPackage= */ false);
+        return !Libraries.isLibrary(type) || Libraries.isCompiledWith(type, woven.lookupClass());
     }
 
     private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
