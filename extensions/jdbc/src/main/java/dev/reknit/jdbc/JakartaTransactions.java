@@ -1,10 +1,10 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.Coordinator;
 import dev.reknit.jdbc.transaction.EnlistingPools;
-import dev.reknit.jdbc.transaction.JoinedConnection;
 import dev.reknit.jdbc.transaction.ManagedTransaction;
 import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -248,7 +248,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         private void enlistDatabase() {
             try {
                 checkEnlisting();
-                database.target().getConnection().close();
+                database.borrow().close();
             } catch (SQLException unavailable) {
                 throw new StoreException(
                         "An atomic method was not called, because its transaction got no connection of " + database
@@ -258,8 +258,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         }
 
         @Override
-        public @Nullable Connection connection(TransactionSource source, JoinedConnection.Opener opener)
-                throws SQLException {
+        public @Nullable Connection connection(TransactionSource source, Opener opener) throws SQLException {
             try {
                 ManagedTransaction own = own();
                 AtomicUnit unit = AtomicUnit.current();
@@ -320,18 +319,6 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                 return isActive;
             } catch (RollbackException | SystemException | IllegalStateException ending) {
                 return false;
-            }
-        }
-
-        @Override
-        public void onRollback(Runnable task) {
-            try {
-                ManagedTransaction own = own();
-                if (own != null && !own.isEnding()) {
-                    own.onRollback(task);
-                }
-            } catch (SystemException broken) {
-                // The task only reports, and the call that has just ended must not fail for it.
             }
         }
 

@@ -339,21 +339,20 @@ final class ValueMistakes {
                     mistake(
                             "Unlocked",
                             plain("""
-                                    static class Item { int n; }
                                     @Checkpointed static class Stock {
-                                        final Item item = new Item();
-                                        @Journaled void count() { item.n++; }
+                                        final List<int[]> items = new ArrayList<>(List.of(new int[1]));
+                                        @Journaled void count() { items.get(0)[0]++; }
                                         @Journaled void open() { isOpen = true; }
                                         boolean isOpen;
                                     }
                                     static final Stock STOCK = new Stock();
-                                    @Atomic void count(Item item) { item.n++; }
-                                    void step() { STOCK.open(); count(STOCK.item); }
-                                    Object show() { return STOCK.item.n; }"""),
+                                    @Atomic void count(int[] item) { item[0]++; }
+                                    void step() { STOCK.open(); count(STOCK.items.get(0)); }
+                                    Object show() { return STOCK.items.get(0)[0]; }"""),
                             "Change it in a method of that object, or pass that object to the atomic method",
                             "2",
-                            replace("(Item item) { item.n++; }", "(Item item) { STOCK.count(); }"),
-                            replace("(Item item)", "(Stock stock, Item item)", "count(STOCK", "count(STOCK, STOCK")),
+                            replace("(int[] item) { item[0]++; }", "(int[] item) { STOCK.count(); }"),
+                            replace("(int[] item)", "(Stock stock, int[] item)", "count(STOCK", "count(STOCK, STOCK")),
                     mistake(
                             "Audited",
                             LARGE_ARGUMENT.formatted("", "(arguments = true)"),

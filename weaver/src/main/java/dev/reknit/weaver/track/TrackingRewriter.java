@@ -102,7 +102,7 @@ public final class TrackingRewriter extends ClassVisitor {
         this.openFields = new OpenFields(type, nest, index);
         this.bridges = new ReferenceBridges(type, escapes.touches(), index);
         this.scan = new Scan(type, nest, escapes, openFields, checkpointed);
-        this.plainCreations = PlainCreations.in(classFile, type, nest);
+        this.plainCreations = PlainCreations.in(classFile, openFields);
         this.collectors = new CollectorSites(plainCreations);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
         Limits.checkMembers(2 * (type.fields().size() + type.methods().size()));
@@ -262,7 +262,7 @@ public final class TrackingRewriter extends ClassVisitor {
     /** Returns the visitor that replaces new JDK collections, followed by the one that handles {@code clone()}. */
     private Creations creations(MethodVisitor next, boolean isConstructor) {
         return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor)
-                .ofLibrary(index.weavesLibrary());
+                .markedBy(index.weavesLibrary() ? Names.LIBRARY_LOG : null);
     }
 
     private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
@@ -270,7 +270,13 @@ public final class TrackingRewriter extends ClassVisitor {
         boolean letsArraysOut = found != null && found.letsArraysOut();
         // Within scopes, the method's own array writes are logged, but not those of the code that it passes arrays to.
         boolean hasUnloggedArrayWrites = code == DirtyChecks.Code.IN_SCOPES ? letsArraysOut : writesArrays;
-        return new DirtyChecks(next, openFields, code, hasUnloggedArrayWrites, writesArrays);
+        return new DirtyChecks(
+                next,
+                openFields,
+                code,
+                hasUnloggedArrayWrites,
+                writesArrays,
+                /* reportsReads= */ escapes.touches().isEnabled());
     }
 
     @Override
@@ -338,6 +344,8 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Writes the bodies with barriers. */
     private final class ScopedBodies extends ClassVisitor {
+        private final PartParameters parts = new PartParameters(type, index);
+
         ScopedBodies() {
             super(OpenedClassReader.ASM_API);
         }
@@ -373,7 +381,8 @@ public final class TrackingRewriter extends ClassVisitor {
                     type.version(), access, name, descriptor, log, localsWithLog, found.checkpointed());
             return new ScopedBody(
                     new Barriers(new LockBarriers(code, body), nest, escapes, openFields, body)
-                            .omittingUses(found.omitsUses()),
+                            .omittingUses(found.omitsUses())
+                            .copying(parts),
                     log);
         }
     }

@@ -36,7 +36,6 @@ public enum WeaveCode implements Condition {
     STATE_MODULE_UNWOVEN("module of the state is not woven"),
     STATE_BY_PACKAGE("class is woven as state because of its package"),
     STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
-    WORKFLOW_FAILURES_UNDECLARED("workflow with undo methods does not declare failOn"),
     WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run"),
     NESTED_CALL_NOT_ATOMIC("method changes another durable object without @Atomic"),
     STATE_WRITTEN_CONCURRENTLY("rollback does not exclude other threads that write the same state"),
@@ -47,13 +46,10 @@ public enum WeaveCode implements Condition {
     EPHEMERAL_UNMATCHED("name in reknit/ephemeral matches nothing"),
     CONSTANT_UNMATCHED("name in reknit/constants matches nothing"),
     CONSTANT_MAY_CHANGE("constant that is saved by name may change"),
-    RETRY_CHANGES_LOADED_OBJECT("retried method changes an object that it has loaded"),
     METHOD_TOO_LONG("method is too long to separate the writes of threads"),
     STATE_HAS_POOL_INSTANCES("instances of a pool are treated as state"),
-    STATE_READ_RESOLVE_IGNORED("recovery does not call readResolve of a woven class"),
     REST_CLIENT_UNGUARDED("policies of a REST client interface have no effect"),
-    LIBRARY_UNWOVEN("named library is not woven"),
-    LIBRARY_WOVEN_AS_STATE("transient fields of a jar's class are not state");
+    LIBRARY_UNWOVEN("named library is not woven");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.
