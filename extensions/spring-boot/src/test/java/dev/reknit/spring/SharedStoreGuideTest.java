@@ -147,9 +147,8 @@ class SharedStoreGuideTest {
                     .withUserConfiguration(Application.class)
                     .withPropertyValues(
                             "rows.url=" + server.newSchemaUrl(),
-                            "reknit.jdbc.atomic=true",
                             "reknit.stores.default.type=jdbc",
-                            "reknit.stores.default.shared=exact");
+                            "reknit.stores.default.shared=on");
             runner.run(context -> {
                 products().add("tea");
                 Shop shop = context.getBean(Shop.class);

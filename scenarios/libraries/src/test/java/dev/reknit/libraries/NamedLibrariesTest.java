@@ -28,7 +28,7 @@ class NamedLibrariesTest {
                 private transient List<String> history = new ArrayList<>();
                 private transient AtomicInteger additions = new AtomicInteger();
                 private transient InputStream source = new ByteArrayInputStream(new byte[1]);
-                public synchronized void add(String item) {
+                public void add(String item) {
                     if (size == items.length) items = Arrays.copyOf(items, 2 * size);
                     items[size++] = item;
                     history.add(item);
@@ -60,7 +60,7 @@ class NamedLibrariesTest {
                 public String toString() { return text + (parent == null ? "^" : "") + children; }
             }""";
 
-    /** Default serialization omits the link, so a copy does too. */
+    /** Default serialization omits the link. */
     private static final String LINKED = """
             public class Linked implements Serializable {
                 private final List<Linked> children = new ArrayList<>();
@@ -69,6 +69,8 @@ class NamedLibrariesTest {
                 public void removeFirst() { children.remove(0).parent = null; }
                 public boolean isConsistent() { return children.stream().allMatch(each -> each.parent == this); }
             }""";
+
+    private static final String SEALED = "Manifest-Version: 1.0\nSealed: true\n";
 
     private static final String LINKS = """
             public class Main {
@@ -243,7 +245,7 @@ class NamedLibrariesTest {
                         "element [[[a]/1/1]]",
                         "ephemeral [[a]/1/1, [a, b, c]/3/3]",
                         "array [[z, b, c]/3/3]",
-                        "transient [[a, b]/2/2]",
+                        "transient [[a]/1/1]",
                         "static [[a, b]/2/2]",
                         "service [[b]/1/1]",
                         "factory [{}, {k=v}]",
@@ -263,12 +265,10 @@ class NamedLibrariesTest {
     }
 
     @Test
-    void transientLinkThatACopyOmits_isFoundByTheTestkit_andRolledBackIfTheLibraryIsWoven() throws Exception {
+    void transientLinkThatSerializationOmits_isRolledBack() throws Exception {
         LibraryProject project = project(LINKS);
 
-        assertThat(String.join("\n", project.run(Way.COPIED)))
-                .contains("Main.root.children[0].parent is null", "weave that library")
-                .endsWith("false");
+        assertThat(project.run(Way.COPIED)).containsExactly("true");
         assertThat(project.run(Way.BUILD)).containsExactly("true");
     }
 
@@ -342,17 +342,6 @@ class NamedLibrariesTest {
         assertThat(project.log()).contains("STATE_COPIED", "new ArrayList<>(given)");
     }
 
-    @Test
-    void agentsOptionState_warnsOfTheTransientFieldsOfAJar() throws Exception {
-        LibraryProject project = project(LARGE.replace("TYPE", "Bag"));
-
-        project.runByAgent("state=org.parts");
-
-        assertThat(project.log())
-                .containsOnlyOnce("LIBRARY_WOVEN_AS_STATE")
-                .contains("org.parts.Bag", "option library");
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"BUILD", "AGENT"})
     void durableStateThatDeclaresTheLibrary_leavesItUnwoven_andContinuesItsStore(Way way) throws Exception {
@@ -417,18 +406,14 @@ class NamedLibrariesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            META-INF/MANIFEST.MF                      |               | its packages are sealed
-            META-INF/versions/21/org/parts/Bag.class  |               | has several versions of org.parts.Bag
+            META-INF/versions/21/org/parts/More.class | META-INF/MANIFEST.MF | its packages are sealed
             META-INF/services/java.security.Provider  | META-INF/A.SF | its jar is signed
             META-INF/versions/21/org/parts/More.class | META-INF/A.SF | its jar is signed
             """)
-    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String signature, String reason)
-            throws Exception {
-        LibraryProject project =
-                project(LARGE.replace("TYPE", "Bag")).addToJar(entry, "Manifest-Version: 1.0\nSealed: true\n");
-        if (signature != null) {
-            project.addToJar(signature, "");
-        }
+    void jarThatCannotBeShadowed_isRefusedWithTheReason(String entry, String second, String reason) throws Exception {
+        LibraryProject project = project(LARGE.replace("TYPE", "Bag"))
+                .addToJar(entry, "")
+                .addToJar(second, second.endsWith(".MF") ? SEALED : "");
 
         Path output = project.build(project.library());
 
@@ -437,6 +422,42 @@ class NamedLibrariesTest {
                 .asString()
                 .contains("ERROR org.parts:parts: cannot be woven", reason, "agent's option library");
         assertThat(output.resolve("org")).doesNotExist();
+    }
+
+    @Test
+    void jarThatPrecedesTheWovenCopies_isRolledBackAllTheSame() throws Exception {
+        LibraryProject project = project(LINKS);
+
+        assertThat(project.run(List.of(project.jar, project.build(project.library()))))
+                .containsExactly("true");
+    }
+
+    @Test
+    void sealedJar_isWoven() throws Exception {
+        LibraryProject project = project(LINKS).addToJar("META-INF/MANIFEST.MF", SEALED);
+
+        Path output = project.build(project.library());
+
+        assertThat(output.resolve("org/parts/Linked.class")).exists();
+        assertThat(project.run(List.of(output))).containsExactly("true");
+    }
+
+    @Test
+    void multiReleaseJar_isWoven_andTheJvmStillChoosesTheVersion() throws Exception {
+        String version = "public class Version { public static class Of { public int get() { return NUMBER; } } }";
+        LibraryProject project = new LibraryProject(folder, LINKED, version.replace("NUMBER", "8"))
+                .addToJar("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\nMulti-Release: true\n");
+        String path = "org/parts/Version$Of.class";
+        Path newer = project.compile("package org.parts; ", version.replace("NUMBER", "11"));
+        LibraryProject.pack(
+                project.jar, Map.of("META-INF/versions/11/" + path, Files.readAllBytes(newer.resolve(path))));
+        project.application(LINKS.replace("isConsistent()", "isConsistent() + \" \" + new Version.Of().get()"));
+
+        Path output = project.build(project.library());
+
+        assertThat(output.resolve("org/parts/Linked.class")).exists();
+        assertThat(output.resolve("org/parts/Version.class")).doesNotExist();
+        assertThat(project.run(List.of(output))).containsExactly("true 11");
     }
 
     @Test

@@ -129,6 +129,9 @@ public interface RunStore extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** Returns the active runs that this process owns. Also repairs any list of due runs that it keeps in memory. */
+    List<StoredRun> owned();
+
     /** Returns whether other processes may execute the runs too. */
     default boolean isShared() {
         return false;
@@ -182,6 +185,11 @@ public interface RunStore extends AutoCloseable {
 
     /** Deletes an ended run with its records and messages. Returns false if it has not ended or is gone. */
     boolean delete(StoredRun run);
+
+    /** Moves some ended runs out of the heap, and returns whether it has. Not for use in a transaction. */
+    default boolean archive() {
+        return false;
+    }
 
     /**
      * Deletes some ended runs that are due, each atomically with its records, and returns their number. Reports their
@@ -253,7 +261,7 @@ public interface RunStore extends AutoCloseable {
             return List.of();
         }
 
-        /** Returns the stored names and keys that have messages of the application, received or not. */
+        /** Returns the stored names and keys that may have unread messages of the application. */
         List<Address> addresses();
 
         /** Reads a listed message with its payload; null if it is gone. */

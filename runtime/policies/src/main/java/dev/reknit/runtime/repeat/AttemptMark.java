@@ -1,5 +1,8 @@
 package dev.reknit.runtime.repeat;
 
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Method;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Until a mark is {@linkplain #share shared}, it is confined to the thread whose {@link MarkStack} contains it, and
  * that thread reuses it. Once shared, it is guarded by the monitor of the mark of its call's first attempt.
  */
-public final class AttemptMark {
+public sealed class AttemptMark {
     private static volatile boolean used;
 
     /** The number of rollback conflicts in this process. An int, which keeps the marks of each retry small. */
@@ -91,6 +94,47 @@ public final class AttemptMark {
     /** Returns the mark of the attempt that this thread is in, for use by other threads. */
     public static AttemptMark current() {
         return MarkStack.ofThread().top().share();
+    }
+
+    /**
+     * Reports each call within the binding that is declared non-idempotent, before each of its attempts. The observer
+     * may reject the attempt by throwing. It hides the observers around it, and the caller must keep it reachable.
+     */
+    public static Binding observe(Consumer<Method> observer) {
+        return new Observed(observer).reset(current()).share().bind();
+    }
+
+    /** A class of its own, so that the marks of each retry stay small. */
+    private static final class Observed extends AttemptMark {
+        /** Weak, because the spare marks of a thread keep their parents. */
+        private final WeakReference<Consumer<Method>> reference;
+
+        Observed(Consumer<Method> observer) {
+            reference = new WeakReference<>(observer);
+        }
+
+        @Override
+        @Nullable
+        Consumer<Method> ownObserver() {
+            return reference.get();
+        }
+    }
+
+    @Nullable
+    Consumer<Method> ownObserver() {
+        return null;
+    }
+
+    /** Returns the innermost observer around this mark; null if there is none. */
+    @Nullable
+    Consumer<Method> observer() {
+        for (AttemptMark each = this; each != null; each = each.parent) {
+            Consumer<Method> observer = each.ownObserver();
+            if (observer != null) {
+                return observer;
+            }
+        }
+        return null;
     }
 
     /** Makes this the mark of the current thread until the result is closed, on the same thread. */

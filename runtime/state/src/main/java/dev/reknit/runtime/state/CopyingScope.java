@@ -2,13 +2,14 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.Libraries;
+import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.Capture;
+import dev.reknit.runtime.state.copy.CaptureLayouts;
+import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.touches.EntityCopies;
 import dev.reknit.runtime.state.touches.Wrappers;
-import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -20,13 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a {@link LogScope} that holds copies of the objects whose changes write no entries to the undo log. It is
- * a superclass, so that a scope remains one object. There are three kinds of copies, each with its section below:
+ * a superclass, so that a scope remains one object. There are two kinds of copies, each with its section below:
  *
  * <ul>
  *   <li><i>Snapshots</i> of untracked objects, which cannot log their changes. They are taken when the scope opens, if
  *       the receiver refers to the objects directly, or else on first access.
  *   <li>{@linkplain ScopeTouches <i>Touches</i>}: copies of objects that are passed to code without write barriers.
- *   <li>{@linkplain ScopeCaches <i>Caches</i>}: the transient fields of objects in a shared store.
  * </ul>
  *
  * <p>As the scope opens, {@link #copyRoots} takes snapshots, and for an atomic call also {@link #copyAtomicArguments}.
@@ -55,6 +55,9 @@ abstract class CopyingScope extends Scope {
     /** Set while the scope makes the copies that precede the call. */
     public boolean opening;
 
+    /** Set while the value of a transient field is copied. */
+    private boolean readsTransient;
+
     /** The objects that this scope has copied, by identity; null if there are none. */
     public @Nullable Set<Object> copied;
 
@@ -65,13 +68,6 @@ abstract class CopyingScope extends Scope {
     /** Null until this scope has passed an object to code without barriers. */
     @Nullable
     ScopeTouches touches;
-
-    /** Held weakly, so that later calls reuse arrays of any size, until a garbage collection frees them. */
-    private @Nullable WeakReference<EntityCopies> spareEntityCopies;
-
-    /** Null until needed. */
-    @Nullable
-    ScopeCaches caches;
 
     /** Checks a rollback against deep copies; null except in verification mode and in a {@code RollbackTrial}. */
     @Nullable
@@ -103,24 +99,22 @@ abstract class CopyingScope extends Scope {
             tracked.reknit$reach(log); // Copies the untracked objects in its fields.
         }
         if (self != null && CopyRules.isCopied(self)) {
-            Capture capture = newCapture(plan);
+            Capture capture = newCapture(plan).asking((LogScope) this, /* rootHolder= */ null);
             capture.root(self);
             log.threads.copiedRoot(self, runAndLog(capture), depth);
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
             if (argument != null && needsSnapshot(argument, plan)) {
-                Capture capture = newCapture(plan);
+                Capture capture = newCapture(plan).asking((LogScope) this, /* rootHolder= */ null);
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
-            if (CopyRules.hasWovenLibraries && plan.arguments()) {
+            if (plan.arguments()) {
                 noteRoot(argument);
             }
         }
-        if (CopyRules.hasWovenLibraries) {
-            noteRoot(self);
-        }
+        noteRoot(self);
     }
 
     /** Even if the plan does not roll back arguments, one that an enclosing scope has copied counts as state. */
@@ -140,6 +134,7 @@ abstract class CopyingScope extends Scope {
             }
             copyArgumentsOwnedBy(each, arguments);
             touchUnlocked(each);
+            ReadLog.obtained(each, log);
         }
     }
 
@@ -182,6 +177,7 @@ abstract class CopyingScope extends Scope {
     private boolean copyIfPart(CommitListener owner, Object object) {
         boolean isPart = owner.mayHave(object);
         if (isPart) {
+            noteAsState(object);
             copy(object);
         }
         return isPart;
@@ -201,11 +197,28 @@ abstract class CopyingScope extends Scope {
         return isCopied || mayBeOfLibrary;
     }
 
-    /** Notes an object at which this call would begin a copy of the woven libraries in it. */
+    /** Notes an object at which the state of this call begins, for the searches of a rollback. */
     private void noteRoot(@Nullable Object root) {
-        if (root != null) {
+        if (CopyRules.hasWovenLibraries && root != null) {
             log.scopes().libraryParts().read(/* holder= */ null, root, CopyRules.isCopied(root));
         }
+        noteAsState(root);
+    }
+
+    private void noteAsState(@Nullable Object object) {
+        ArgumentParts arguments = log.scopes().argumentParts;
+        if (arguments != null) {
+            arguments.roots.add(object);
+        }
+    }
+
+    /** Copies an argument that {@linkplain ArgumentParts may be state}, without the objects that cannot be restored. */
+    GraphSnapshot copyPossiblePart(Object argument) {
+        Capture capture = newCapture(Objects.requireNonNull(plan)).optional();
+        capture.root(argument, "argument");
+        GraphSnapshot snapshot = runAndLog(capture);
+        log.threads.copiedRoot(argument, snapshot, depth);
+        return snapshot;
     }
 
     /** Copies an untracked object that code has read, unless this call needs no copy of it. */
@@ -221,6 +234,7 @@ abstract class CopyingScope extends Scope {
         // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
         boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
         if (!isViewOfTracked || log.scopes().mayBeReplayed()) {
+            noteAsState(object);
             copy(object, holder);
         }
     }
@@ -232,17 +246,44 @@ abstract class CopyingScope extends Scope {
 
     /** Like {@link #copy(Object)}, given the object from which it was read, if that is known. */
     void copy(Object object, @Nullable Object holder) {
+        Object from = opening ? receiver() : holder;
         if (hasCopied(object)) {
             log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
-        } else if (!isExemptFromCopy(object)) {
+        } else if (readsTransient || TransientLog.isUnsaved(holder) || TransientLog.isUnsaved(object)) {
+            copyUnsaved(object, holder);
+        } else if (!isExemptFromCopy(object) && !Declarations.isService(object, from, (LogScope) this)) {
             StateParts.usedUnderLock(object);
-            Capture capture = newCapture(Objects.requireNonNull(plan));
+            Capture capture = newCapture(Objects.requireNonNull(plan)).asking((LogScope) this, from);
             capture.reached(object, receiver());
-            log.threads.copied(runAndLog(capture), opening ? receiver() : holder, depth);
+            log.threads.copied(runAndLog(capture), from, depth);
         }
         if (!opening || !hasUseBarriers()) {
             log.threads.read(object, hasUseBarriers(), holder);
         }
+    }
+
+    /** Like {@link #reach}, for the value of a transient field. That may be declared as data like any other. */
+    void reachTransient(Object holder, Object value) {
+        readsTransient = !CopyRules.isCopied(value) || !Declarations.isOwned(value, holder);
+        try {
+            UndoLog.reach(holder, value, log);
+        } finally {
+            readsTransient = false;
+        }
+    }
+
+    /** Copies the data in a transient field. A view or an immutable collection has none of its own. */
+    private void copyUnsaved(Object object, @Nullable Object holder) {
+        if (log.scopes().keepsTransients
+                || layouts().isService(object)
+                || layouts().of(object.getClass()).refusal() != null
+                || (PartLayout.of(object).role() == PartLayout.Role.CONTAINER && !TransientLog.isUnsaved(object))) {
+            return;
+        }
+        StateParts.usedUnderLock(object);
+        Capture capture = newCapture(Objects.requireNonNull(plan)).optional();
+        capture.reached(object, receiver());
+        log.threads.copied(runAndLog(capture), holder, depth);
     }
 
     /**
@@ -261,6 +302,16 @@ abstract class CopyingScope extends Scope {
         return hasUseBarriers() && !log.touches().isInReplayableCall();
     }
 
+    /** Returns how the method copies the objects of each class. */
+    public CaptureLayouts layouts() {
+        return Objects.requireNonNull(plan).layouts();
+    }
+
+    /** Returns whether the method has {@code arguments = true}. */
+    public boolean restoresArguments() {
+        return Objects.requireNonNull(plan).arguments();
+    }
+
     public boolean hasCopied(Object object) {
         return copied != null && copied.contains(object);
     }
@@ -271,11 +322,13 @@ abstract class CopyingScope extends Scope {
             seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
             copied = seen;
         }
-        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0);
+        return new Capture(plan.layouts(), seen, /* failsIfUncapturable= */ opening && depth == 0)
+                .omittingUnsaved(log.scopes().keepsTransients);
     }
 
     private GraphSnapshot runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.runPaused(capture::finish); // It may call application methods.
+        log.touches().distrustSnapshotsOf(capture.optionalViews());
         if (log.tableChanges == null || !log.tableChanges.logsKeys(snapshot.root(), log)) {
             capture.reportIfLarge(Objects.requireNonNull(plan).site(), receiver());
         }
@@ -300,7 +353,7 @@ abstract class CopyingScope extends Scope {
     }
 
     /** Returns whether an enclosing scope has copied an object. */
-    boolean isCopiedByAnyEnclosing(Object object) {
+    public boolean isCopiedByAnyEnclosing(Object object) {
         for (int i = 0; i < depth; i++) {
             Set<Object> copiedThere = log.scope(i).copied;
             if (copiedThere != null && copiedThere.contains(object)) {
@@ -353,19 +406,8 @@ abstract class CopyingScope extends Scope {
         return touches;
     }
 
-    /** Returns empty copies for the {@link #touches} of this call. */
-    EntityCopies emptyEntityCopies() {
-        EntityCopies copies = spareEntityCopies == null ? null : spareEntityCopies.get();
-        if (copies == null) {
-            copies = new EntityCopies();
-            spareEntityCopies = new WeakReference<>(copies);
-        }
-        copies.clear();
-        return copies;
-    }
-
     int touchCount() {
-        return touches == null ? 0 : touches.size();
+        return touches == null ? 0 : touches.all().size();
     }
 
     boolean hasTouched(Object object) {
@@ -422,21 +464,5 @@ abstract class CopyingScope extends Scope {
                 UndoLog.resume(paused);
             }
         }
-    }
-
-    // ---- caches
-
-    /** Saves the transient fields of objects in a shared store, if the outermost call uses one. */
-    void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        if (log.completion != null) { // Set only by a shared store.
-            caches().capture(self, arguments);
-        }
-    }
-
-    ScopeCaches caches() {
-        if (caches == null) {
-            caches = new ScopeCaches();
-        }
-        return caches;
     }
 }

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,32 +72,19 @@ public interface Residence {
         return false;
     }
 
-    /** Saves the object's transient fields, and returns the task by which a rollback restores them; null if none. */
-    default @Nullable Runnable captureCaches() {
-        return null;
+    /** Protects the tracked parts of a shared object from changes without its lock. */
+    interface Guard {
+        /** Throws to reject a write to a part. */
+        void checkWrite(Object part);
+
+        /** Called before a call first logs or copies a part, and so may change it. Must not throw. */
+        void beforeUse(Marked part);
     }
 
-    /** Saves the transient fields of a newly locked object, for a rollback of the innermost open call, if any. */
-    static void captureInOpenCall(Residence object) {
-        UndoLog log = UndoLog.ofThread();
-        if (log.depth() > 0) {
-            log.scope(log.depth() - 1).caches().capture(object);
-        }
-    }
-
-    /**
-     * Has a check run before the writes to a keeper's tracked parts, for as long as the caller refers to it.
-     *
-     * @param check receives the part, and throws to reject the write
-     */
-    static void guardWrites(Keeper keeper, Consumer<Object> check) {
-        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), check);
+    /** Has a guard see the writes to a keeper's tracked parts, for as long as the caller refers to it. */
+    static void guardWrites(Keeper keeper, Guard guard) {
+        WriteGuard.CHECKS.put(Keeper.keeperId(keeper.unnumbered()), guard);
         ScopeSlot.hasWriteGuards = true;
-    }
-
-    /** Returns whether the store has {@code shared = exact}. */
-    default boolean isExact() {
-        return false;
     }
 
     /** Returns whether a query locks the object now, so that this thread's transaction may change its result. */
@@ -137,7 +123,7 @@ public interface Residence {
         /** Throws if the changes since a position of the undo log must not be committed. */
         default void beforeCommit(UndoLog log, int from) {}
 
-        /** Returns a hash of the changes that the call has made so far to the parts of exact stores. */
+        /** Returns a hash of the changes that the call has made so far to the parts of shared objects. */
         default long hashOfExactChanges(UndoLog log) {
             return 0;
         }
@@ -149,13 +135,8 @@ public interface Residence {
          */
         default void commit(@Nullable Object receiver, Consumer<Throwable> rollBack) {}
 
-        /**
-         * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.
-         *
-         * @param isIdle tests whether no call that is still running has an object as its receiver. It is false for all
-         *     objects if the outermost call was rolled back
-         */
-        default void rolledBack(Predicate<Object> isIdle) {}
+        /** Notes that changes were rolled back, possibly only those of a nested call or since a savepoint. */
+        default void rolledBack() {}
 
         /**
          * Completes the call, after its last scope has closed. Throws only if the call was not rolled back and its

@@ -39,16 +39,13 @@ public final class WorkflowCheck implements Check {
         }
         for (String attribute : List.of("keep", "keepFailed")) {
             String keep = subject.annotation().text(attribute);
-            if (!isRetention(keep)) {
+            if (!isRetention(keep) && !(keep.isEmpty() && attribute.equals("keep"))) {
                 problems.error(subject, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
             }
         }
         long concurrency = subject.annotation().number("concurrency");
         if (concurrency < 0 || concurrency > MAX_CONCURRENCY) {
             problems.error(subject, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
-        }
-        if (subject.annotation().isWritten("failOn") && subject.annotation().isDefault("failOn")) {
-            problems.error(subject, "failOn", List.of(), "the exceptions that fail a run", "is empty");
         }
         if (method.keys().size() > 1) {
             problems.error(subject, "has several @Key parameters; keep one");

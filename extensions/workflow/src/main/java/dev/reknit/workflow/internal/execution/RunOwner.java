@@ -48,6 +48,9 @@ public interface RunOwner {
     /** Wakes the run with a key, because a message for it has been stored. */
     void messageSent(String workflow, String key);
 
+    /** Passes the payload of a durable reply to the senders in this process that wait for it. */
+    void replied(StoredRun run, byte[] payload);
+
     /** Returns whether this thread can wait without delaying another run. */
     boolean hasSpareThread();
 
@@ -65,9 +68,6 @@ public interface RunOwner {
 
     /** Logs a failure of the store. */
     void report(Throwable failure);
-
-    /** Returns true once for each step, so that a warning about it is not repeated. */
-    boolean isFirstWarning(Operation step);
 
     /** Sleeps for the given time or less; in real time, a signal ends the sleep. Returns whether there was a signal. */
     boolean sleep(long millis, Semaphore signals) throws InterruptedException;

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.encoding.Audit;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
@@ -19,6 +20,7 @@ import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
@@ -28,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,7 @@ public final class ForeignChanges {
     /** The objects that each call has written since the last commit. If that fails, they may not be rolled back. */
     private final List<List<Object>> callWrites = new ArrayList<>(0);
 
+    /** Whether the state has no trace of the call whose commit has failed. */
     private boolean isRolledBack;
 
     /** Writes the contents of records into the live parts. */
@@ -67,12 +69,6 @@ public final class ForeignChanges {
 
     /** The thread that is applying a record, whose writes are not tracked; null if there is none. */
     private @Nullable Thread applying;
-
-    /**
-     * Lets a shared object learn of new parts without searching its state again. Set by {@link #observe}, and cleared
-     * by {@link #forgetParts}.
-     */
-    private @Nullable Consumer<Object> observer;
 
     /**
      * The journal position from which all states mean the same part by the same number. Each file and whole record
@@ -236,20 +232,17 @@ public final class ForeignChanges {
                 table.reloaded().removeDecoded(number);
             }
         });
-        boolean isExact = table.reloaded().isExact;
-        boolean hasBase = isIntact || isRolledBack() || state.object().log().last() <= committedPosition;
+        boolean hasBase = isIntact || isRolledBack || state.object().log().last() <= committedPosition;
         LocalEdits local = new LocalEdits(
                 table,
                 state.object().types(),
                 objects,
                 patch.unfinished(),
-                isExact ? edits::contains : this::isReported,
-                () -> hasBase ? readStored(isRolledBack() ? committedPosition : Long.MAX_VALUE) : null,
-                !isExact && (isIntact || isRolledBack()));
-        if (!isIntact && !isExact) {
-            local.afterFailure(uncommittedWrites());
-        } else if (!isIntact && !isRolledBack()) { // A new entity has kept an id that may belong to another one by now.
-            uncommittedWrites().stream()
+                edits,
+                () -> hasBase ? readStored(isRolledBack ? committedPosition : Long.MAX_VALUE) : null);
+        if (!isIntact && !isRolledBack) { // A new entity has kept an id that may belong to another one by now.
+            callWrites.stream()
+                    .flatMap(List::stream)
                     .filter(each -> table.isNumberedAfter(each, highestCommitted))
                     .forEach(each -> table.reloaded().addReplaced(each, table));
         }
@@ -261,51 +254,47 @@ public final class ForeignChanges {
         isRolledBack = true;
     }
 
-    /** Returns whether the state has no trace of the call whose commit has failed. */
-    public boolean isRolledBack() {
-        return isRolledBack;
-    }
-
-    /** Returns whether a change outside of calls is known, or is found in a part that a caller holds. */
-    public boolean mayHaveEdits() {
-        boolean unused = state.watchList().suspend(state::compareBeforeCall);
-        return pending.hasUnlogged();
-    }
-
-    /** Returns whether a part may have been changed outside of calls since the last commit. */
-    public boolean hasUncommittedEdits() {
-        if (state.object().isReady()) {
-            findEdits();
-        }
-        return !edits().isEmpty();
-    }
-
-    /** Finds the edits of the untracked parts that callers hold, before a call mixes its own writes with them. */
-    public void findEditsBeforeCall() {
-        if (state.watchList().hasHandedOut()) {
-            // This takes the fingerprints of the parts that the last call has saved, which would otherwise seem edited.
-            runUntracked(() -> verifications.verifyRecord(pending.found));
-        }
-        findEdits();
-    }
-
-    private void findEdits() {
-        if (state.watchList().hasHandedOut()) {
-            runUntracked(() -> state.compareHandedOut(/* byCall= */ false, pending.found));
-        }
-    }
-
     /** Returns the modifiable set of objects whose changes no undo log has reported since the last commit. */
     public Set<Object> edits() {
         pending.drainOutsideWrites();
         return edits;
     }
 
-    /** Returns the {@link #edits} of an exact store, after comparing all its untracked parts. */
+    /** Returns the {@link #edits} after comparing all untracked parts. */
     public Set<Object> compareAll() {
         runUntracked(() -> verifications.advance(/* fileBytes= */ Long.MAX_VALUE));
         runUntracked(state::compareIfSmall);
         return edits();
+    }
+
+    /**
+     * Adds the woven parts that reflection has changed to the {@link #edits}. Needs the fingerprints of
+     * {@link #compareAll}.
+     *
+     * @param start the durable object or a part, at which the audit begins
+     * @param maxWork the {@linkplain Audit#work work} after which it ends
+     * @return whether it has reached all parts behind {@code start}
+     */
+    public boolean audit(Object start, long maxWork) {
+        if (pending.isAllChanged()) {
+            return true;
+        }
+        Audit audit = new Audit(state.table(), start);
+        runUntracked(() -> audit.goOn(maxWork, each -> {
+            if (!pending.isKnownToBeChanged(each)) {
+                edits.add(each);
+            }
+        }));
+        return audit.isDone();
+    }
+
+    /** Returns whether a woven part differs from the stored state, although no write was reported. */
+    public boolean isChangedUnnoticed(Marked part) {
+        boolean[] differs = {false};
+        if (!pending.isAllChanged() && !pending.isKnownToBeChanged(part)) {
+            runUntracked(() -> differs[0] = Audit.isChangedUnnoticed(state.table(), part));
+        }
+        return differs[0] && !confirm(Collections.singleton(part)).isEmpty();
     }
 
     /**
@@ -332,16 +321,6 @@ public final class ForeignChanges {
         return state.table().isKnown(part) && !state.table().isNumberedAfter(part, highestCommitted);
     }
 
-    /** Returns the objects that calls have written since the last commit. */
-    public List<Object> uncommittedWrites() {
-        return callWrites.stream().flatMap(List::stream).toList();
-    }
-
-    private boolean isReported(Object part) {
-        return edits().contains(part)
-                || (pending.changed().isKnown() && pending.changed().has(part));
-    }
-
     /** Reads the stored state; null if its files are no longer available, or it is beyond a journal position. */
     private @Nullable StoredGraph readStored(long until) {
         ObjectContext object = state.object();
@@ -366,10 +345,12 @@ public final class ForeignChanges {
         }
     }
 
-    /** Makes the unsaved changes that a reload has kept pending again. Returns false if it may have lost others. */
-    public boolean resumeEdits(GraphDecoding reloaded) {
-        return state.watchList()
-                .suspend(() -> LocalEdits.findKept(reloaded.loader(), state.table(), pending.foundOutside));
+    /** Notes the edits that other threads have made during a reload, while no table was tracking the parts. */
+    public void findEditsDuring(GraphDecoding reloaded) {
+        boolean unused = state.watchList().suspend(() -> {
+            LocalEdits.findDuring(reloaded.loader(), state.table(), pending.foundOutside);
+            return true;
+        });
     }
 
     /** Returns a hash of the generic field types of the state's classes, which a record's writer must share. */
@@ -380,15 +361,6 @@ public final class ForeignChanges {
     /** Returns the classes of the parts that are saved field by field. */
     public List<Class<?>> classes() {
         return patch.classes();
-    }
-
-    /** Has an observer receive the parts of each later record, until a file or the whole state is written. */
-    public void observe(Consumer<Object> parts) {
-        observer = parts;
-    }
-
-    public @Nullable Consumer<Object> observer() {
-        return observer;
     }
 
     // ---- callbacks of UnsavedState
@@ -406,9 +378,6 @@ public final class ForeignChanges {
     /** Notes that a record or file has a part, whichever process wrote it. */
     private void noteWritten(Object part) {
         highestWritten = Math.max(highestWritten, state.table().number(part));
-        if (observer != null) {
-            observer.accept(part);
-        }
     }
 
     void appended(EncodedCheckpoint record) {
@@ -427,7 +396,6 @@ public final class ForeignChanges {
 
     /** Releases the parts that may have left the state. */
     void forgetParts() {
-        observer = null;
         patch.forgetObjects();
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.registry;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
@@ -15,9 +16,12 @@ import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.outbox.OutboxSweep;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +51,9 @@ public final class KeyedObjects {
     /** Whether other processes can remove an object while it is cached here. */
     private final boolean replicated;
 
+    /** Whether loaded objects enter the cache. */
+    private final boolean isCached;
+
     private final Class<?> keyType;
     /** The constructor that takes the key, or no argument if the class has no key; null if there is none. */
     private final @Nullable Constructor<?> constructor;
@@ -66,12 +73,13 @@ public final class KeyedObjects {
     /** Created by the first removal that joins a transaction. A race only creates a second one. */
     private volatile @Nullable CheckpointGate removalGate;
 
-    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated) {
+    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated, boolean isCached) {
         Class<?> declared = DurableClass.keyType(type.type());
         this.durables = durables;
         this.type = type;
         this.cache = cache;
         this.replicated = replicated;
+        this.isCached = isCached;
         this.keyType = declared == null ? String.class : declared;
         this.constructor = KeyConstructors.of(type.type());
     }
@@ -99,6 +107,26 @@ public final class KeyedObjects {
         if (replicated && !creates) { // Another member may have removed a cached object.
             return durables.home(type).exists(type, identity(key)) ? get(key, factory, /* creates= */ true) : null;
         }
+        Object object = findOrLoad(key, factory, creates);
+        if (object == null && ReadLog.current() != null && !type.isOfRuntime()) {
+            ObjectCache.Entry entry = entries.get(key);
+            if (entry == null || !entry.cached().isRemovedByThisThread()) {
+                ReadSet.notFound(identity(key), () -> isCreatedByAnotherCall(key));
+            }
+        }
+        return object;
+    }
+
+    /** Returns whether an object is stored, or another transaction of this process may be about to store it. */
+    private boolean isCreatedByAnotherCall(Object key) {
+        ObjectCache.Entry entry = entries.get(key);
+        InstanceLock lock =
+                entry == null ? null : InstanceLock.of(entry.cached().object());
+        return (lock != null && lock.isHeldByUnit() && !lock.isHeldByCurrentThread())
+                || durables.home(type).exists(type, identity(key));
+    }
+
+    private @Nullable Object findOrLoad(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
         while (true) {
             ObjectCache.Entry entry = findEntryOrDropClosed(key);
             if (entry != null) {
@@ -192,7 +220,9 @@ public final class KeyedObjects {
                     + ". Construct that class, and assign the key to its @Key field unchanged");
         }
         ObjectCache.Entry entry = new ObjectCache.Entry(entries, key, adopted);
-        cache.add(entry);
+        if (isCached) {
+            cache.add(entry);
+        }
         return entry;
     }
 
@@ -245,7 +275,9 @@ public final class KeyedObjects {
         if (runningUnit() == null) {
             CheckpointWriter.checkOutsideCalls();
             // As with calls, a removal by a factory belongs to the construction, which no rollback undoes.
-            if (type.joinsTransactions(durables.environment()) && !Activation.isActive()) {
+            if (CheckpointGate.expectsTransactions()
+                    && type.joinsTransactions(durables.environment())
+                    && !Activation.isActive()) {
                 TransactionUnit.join(removalGate());
             }
         }
@@ -271,6 +303,11 @@ public final class KeyedObjects {
     }
 
     // ---- keys
+
+    /** Returns the first stored keys that follow a given one. */
+    public List<String> keys(String after, int limit) {
+        return durables.home(type).keys(type, after, limit);
+    }
 
     /** Returns the identity for a key or its text. */
     public Identity identity(Object key) {

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +136,6 @@ final class SharedCall implements Residence.Completion {
                 throw outdatedPart(part);
             }
         }
-        objects().forEach(each -> each.copy().checkDetached(written));
     }
 
     private boolean isInLockedObject(Object part) {
@@ -182,14 +180,13 @@ final class SharedCall implements Residence.Completion {
     }
 
     @Override
-    public void rolledBack(Predicate<Object> isIdle) {
-        objects().forEach(each -> each.copy().rolledBack(isIdle.test(each.object())));
+    public void rolledBack() {
+        objects().forEach(each -> each.copy().rolledBack());
     }
 
     @Override
     public long hashOfExactChanges(UndoLog log) {
-        Stream<ExactParts> exact = objects().flatMap(each -> Stream.ofNullable(each.copy().exact));
-        return exact.mapToLong(each -> each.hashOfChanges(log)).sum();
+        return objects().mapToLong(each -> each.copy().exact.hashOfChanges(log)).sum();
     }
 
     private Stream<SharedObject> objects() {
@@ -300,7 +297,7 @@ final class SharedCall implements Residence.Completion {
         /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
         private void completeRow(Locked locked) {
             SharedObject object = locked.object;
-            object.copy().ifExact(exact -> exact.beforeCommit(UndoLog.current()));
+            object.copy().exact.beforeCommit(UndoLog.current());
             boolean isRemoved = object.isRemovedByThisThread();
             if (isRemoved) {
                 writeRemoval(locked);
