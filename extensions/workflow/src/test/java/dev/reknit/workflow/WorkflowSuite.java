@@ -234,7 +234,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void conflictOfAnAtomicStep_repeatsTheStep() {
+    public void conflictOfAnAtomicStep_repeatsTheStep() throws Exception {
         Account account = new Account("a");
         AtomicInteger attempts = new AtomicInteger();
         script.code = () -> Script.commit(() -> {
