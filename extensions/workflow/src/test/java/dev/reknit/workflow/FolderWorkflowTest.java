@@ -2,6 +2,7 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.Key;
 import dev.reknit.LockTimeoutException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +120,24 @@ class FolderWorkflowTest extends WorkflowSuite {
         restart();
         assertThat(store.find("script", "inner")).isNull();
         assertThat(store.find("script", "outer").cancelled()).isFalse();
+    }
+
+    @Test
+    void conflictOfAnAtomicStep_repeatsTheStep() throws Exception {
+        Account account = new Account("a");
+        AtomicInteger attempts = new AtomicInteger();
+        script.code = () -> Script.commit(() -> {
+            boolean isEmpty = account.isEmpty();
+            if (attempts.getAndIncrement() == 0) {
+                inThread(() -> catchThrowable(() -> account.withdraw(-5))).join();
+            }
+            account.deposit(isEmpty ? 100 : 1);
+        });
+
+        run();
+
+        assertThat(attempts).hasValue(2);
+        assertThat(account.cents()).isEqualTo(6);
     }
 
     @Test

@@ -234,24 +234,6 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void conflictOfAnAtomicStep_repeatsTheStep() throws Exception {
-        Account account = new Account("a");
-        AtomicInteger attempts = new AtomicInteger();
-        script.code = () -> Script.commit(() -> {
-            boolean isEmpty = account.isEmpty();
-            if (attempts.getAndIncrement() == 0) {
-                inThread(() -> catchThrowable(() -> account.withdraw(-5))).join();
-            }
-            account.deposit(isEmpty ? 100 : 1);
-        });
-
-        run();
-
-        assertThat(attempts).hasValue(2);
-        assertThat(account.cents()).isEqualTo(6);
-    }
-
-    @Test
     public void callsThatCannotBeRecorded_areRejected() {
         Ledger ledger = new Ledger();
         assertThatThrownBy(() -> new Script().nap("k")).hasMessageContaining("Workflows.serve");
