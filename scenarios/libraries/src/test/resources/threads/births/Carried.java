@@ -203,13 +203,13 @@ public class Carried {
     static void fillAndHandOver() {
         ByElement deep = new ByElement();
         thrownBy(deep::fail);
-        expect("index deep in the state", deep.all.get(0).index.of("ann", null), "[old]");
+        expect("index deep in the state", deep.all.get(0).index.of("ann", null), "[]");
         ByInterface hidden = new ByInterface();
         thrownBy(hidden::fail);
-        expect("index behind an interface", hidden.index.of("ann", null), "[old]");
+        expect("index behind an interface", hidden.index.of("ann", null), "[]");
         Index index = new Index();
         thrownBy(() -> new Filler().byParameter(index));
-        expect("index as an argument", index.of("ann", null), "[old]");
+        expect("index as an argument", index.of("ann", null), "[]");
     }
 
     static class Account extends Result {
@@ -232,10 +232,8 @@ public class Carried {
         }
     }
 
-    /** Shares its local collections with a task. They are logged because of the cache. */
+    /** Shares its local collections with a task. */
     static class Parallel {
-        transient Map<String, String> cache;
-
         @Checkpointed
         void fail() {
             Map<String, Integer> counts = new ConcurrentHashMap<>();
@@ -320,6 +318,26 @@ public class Carried {
         expect("repeated write", shared.stock, "{tea=3}");
     }
 
+    /** Writes an array of its state, and new ones before and after a nested call. */
+    static class Grid {
+        private int[] cells = {1, 2};
+
+        @Checkpointed
+        void spoil(int[] of) {
+            for (int i = 0; i < of.length; i++) of[i] = -1;
+            throw new Invalid();
+        }
+
+        @Checkpointed
+        void fail() {
+            int[] old = cells;
+            cells = Arrays.copyOf(cells, 3);
+            for (int i = 0; i < old.length; i++) cells[i] += old[i]++;
+            thrownBy(() -> spoil(cells));
+            throw new Invalid(Arrays.toString(cells));
+        }
+    }
+
     static Invalid thrownBy(Runnable call) {
         try {
             call.run();
@@ -362,6 +380,9 @@ public class Carried {
         thrownBy(() -> bank.fail(false));
         expect("nested calls on a new object", bank.account, "0 []");
         expect("the same, carried", thrownBy(() -> bank.fail(true)).details, "[2 [a, b]]");
+        Grid grid = new Grid();
+        expect("new array after a failed nested call", thrownBy(grid::fail).details, "[[2, 4, 0]]");
+        expect("array of the state", Arrays.toString(grid.cells), "[1, 2]");
         Names names = new Names();
         thrownBy(names::fail);
         expect("key object", names.counts.keySet().iterator().next() == "ann", true);

@@ -8,6 +8,7 @@ import dev.reknit.Key;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.StoreRedirection;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.workflow.internal.Engines;
@@ -39,7 +40,7 @@ class FolderWorkflowTest extends WorkflowSuite {
     @Override
     protected Environment environment() {
         Environment environment = new Environment(time, time, new Random(1));
-        Stores.of(environment).redirect(settings -> folder.resolve(settings.name()));
+        Stores.of(environment).redirect(new StoreRedirection(any -> false, (name, settings) -> false, folder::resolve));
         return environment;
     }
 
@@ -89,8 +90,8 @@ class FolderWorkflowTest extends WorkflowSuite {
         script.code = () -> {
             throw new IllegalStateException(other.pay("a"));
         };
-        crash(3, true, this::run);
-        assertThatThrownBy(this::run).hasMessage("paid a");
+        crash(3, true, this::saga);
+        assertThatThrownBy(this::saga).hasMessage("paid a");
         assertThat(other.calls).containsExactly("pay a", "voucher", "refund paid a");
     }
 

@@ -6,6 +6,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,12 +25,27 @@ class Script {
     volatile Callable<Object> code = () -> null;
     volatile Runnable inUndo = () -> {};
 
-    @Workflow(name = "script")
+    @Workflow(name = "script", keep = "24h")
     Object run(@Key String key, long amount) throws Exception {
         return code.call();
     }
 
-    @Workflow(name = "nap")
+    @Workflow(
+            name = "saga",
+            failOn = {
+                IOException.class,
+                IllegalStateException.class,
+                IllegalArgumentException.class,
+                StoreException.class,
+                Family.SoldOut.class
+            })
+    Object saga(@Key String key, long amount) throws Exception {
+        return code.call();
+    }
+
+    @Workflow(
+            name = "nap",
+            failOn = {})
     String nap(@Key String key) {
         pay("before");
         Workflows.sleep(Duration.ofHours(1));
@@ -73,7 +89,9 @@ class Script {
         return "sorry";
     }
 
-    @Workflow(name = "inputs")
+    @Workflow(
+            name = "inputs",
+            failOn = {})
     String inputs(@Key String key) {
         return pay(UUID.randomUUID() + " " + Math.random() + " " + System.nanoTime()) + twice(secret());
     }

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckTest {
     private static final String CARTS = """
             class Base { }
-            class Line extends Base { int [[qty|count]] = 1; [[|int rank = 1; String note;]] }
+            class Line extends Base { int [[qty|count]] = one(); [[|int rank = one(); String note;]] int one() { return 1; } }
             @Checkpointed class Cart {
                 @Key final String id;
                 final List<Line> lines = new ArrayList<>();
@@ -98,6 +98,33 @@ class CheckTest {
         Build first = version(source, 1);
         first.run(Map.of("folder", store.toString()));
         return first;
+    }
+
+    @Test
+    void renamedFieldInAnUnfinishedRun_isFound() throws Exception {
+        String source = """
+                record Pay(long [[cents|amount]]) { }
+                record Kept([[long cents|@FormerNames("cents") long amount]]) { }
+                record Grown(long cents[[|, long fee]]) { }
+                record Shrunk(long cents[[, long fee|]]) { }
+                class Main {
+                    Main() {
+                        try (var serving = dev.reknit.workflow.Workflows.serve(this)) {
+                            dev.reknit.workflow.Workflows.start(() -> pay(
+                                    new Pay(80), new Kept(80), new Grown(80[[|, 0]]), new Shrunk(80[[, 1|]])));
+                        }
+                    }
+                    @Workflow void pay(Pay pay, Kept kept, Grown grown, Shrunk shrunk) {
+                        dev.reknit.workflow.Workflows.sleep(java.time.Duration.ofDays(1));
+                    }
+                }
+                """;
+        check(deploy(source).woven()).is(0, "unchecked:reknit.runs");
+
+        Result renamed = check(version(source, 2).woven());
+
+        renamed.is(1, "@FormerNames(\"cents\")");
+        assertThat(renamed.failures()).containsExactly("rejected:Pay.cents");
     }
 
     private static Map<String, byte[]> files(Path folder) throws IOException {
@@ -203,13 +230,13 @@ class CheckTest {
                     }|
                     Main() {
                         for (Runnable each : List.<Runnable>of(
-                                Narrow::new, Typed::new, Renamed::new, Later::new, Lost::new, Abe::new, Unique::new)) {
+                                Narrow::new, Typed::new, Renamed::new, Later::new, Lost::new, Abe::new, Unique::new,
+                                Keyed::new, Boxed::new)) {
                             try { each.run(); throw new AssertionError(); } catch (StateRecoveryException expected) { }
                         }
-                        String found = List.of(new Young().n, new Keyed().n,
-                                new Frozen().n, new Sorted().n, new Ranked().n, new Boxed().box.n(),
+                        String found = List.of(new Young().n, new Frozen().n, new Sorted().n, new Ranked().n,
                                 new Owner().part.limit).toString();
-                        if (!found.equals("[1, 0, 1, {a=1}, [b, a], [], 5]")) {
+                        if (!found.equals("[1, 2, {a=1}, [b, a], 5]")) {
                             throw new AssertionError(found);
                         }
                     }]]
@@ -223,6 +250,7 @@ class CheckTest {
         assertThat(result.failures())
                 .as(result.text)
                 .containsExactly(
+                        "rejected:Boxed",
                         "rejected:Narrow",
                         "rejected:Prior",
                         "rejected:Typed",
@@ -231,9 +259,7 @@ class CheckTest {
                         "rejected:fixed",
                         "unclaimed:Gone",
                         "unclaimed:Keyed",
-                        "unclaimed:Moved",
-                        "unread:Box",
-                        "unread:Frozen.n");
+                        "unclaimed:Moved");
         result.is(1, "15 objects checked", "@FormerNames(\"Gone\")", "unchecked:Ranked.n");
         next.run(Map.of("folder", store.toString()));
     }

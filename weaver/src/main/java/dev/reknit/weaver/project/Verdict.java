@@ -23,7 +23,6 @@ final class Verdict {
             WeaveCode.REST_CLIENT_UNGUARDED,
             WeaveCode.STATE_MODULE_UNWOVEN,
             WeaveCode.STATE_CONSTANT_UNEQUAL,
-            WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
             WeaveCode.WORKFLOW_CALL_REJECTED,
             WeaveCode.STATE_LIBRARY_FIELD,
             WeaveCode.LIBRARY_UNWOVEN,
@@ -33,9 +32,7 @@ final class Verdict {
             WeaveCode.EPHEMERAL_UNMATCHED,
             WeaveCode.CONSTANT_UNMATCHED,
             WeaveCode.CONSTANT_MAY_CHANGE,
-            WeaveCode.RETRY_CHANGES_LOADED_OBJECT,
             WeaveCode.STATE_HAS_POOL_INSTANCES,
-            WeaveCode.STATE_READ_RESOLVE_IGNORED,
             WeaveCode.METHOD_TOO_LONG);
 
     private final WovenProject project;

@@ -54,6 +54,9 @@ final class Barriers extends Operands {
 
     private final Set<Label> catchBlocks = new HashSet<>();
     private boolean beginsCatchBlock;
+    /** Null in the dry run, and in a constructor. */
+    private @Nullable PartParameters parts;
+
     private int uses;
     private int stores;
     private boolean omitsUses;
@@ -115,9 +118,6 @@ final class Barriers extends Operands {
         if (omitsUses) {
             emit.uses.unreported();
         }
-        if (body.log() >= 0 && openFields.hasCache()) {
-            emit.usingTransients();
-        }
         if (!body.isLambda() && !body.checkpointed()) {
             return;
         }
@@ -129,9 +129,18 @@ final class Barriers extends Operands {
         for (Type each : Type.getArgumentTypes(body.descriptor())) {
             if (each.getSort() == Type.OBJECT && !Escapes.isValue(each)) {
                 emit.reportParameter(local);
+                if (parts != null && body.checkpointed() && !body.isStatic() && parts.includes(each)) {
+                    emit.reportPossiblePart(local);
+                }
             }
             local += each.getSize();
         }
+    }
+
+    /** Has a checkpointed method copy the arguments that may be parts of its state. */
+    Barriers copying(PartParameters selected) {
+        parts = selected;
+        return this;
     }
 
     /** Returns false in the dry run, so that these barriers alone give no method a second body. */
@@ -186,12 +195,6 @@ final class Barriers extends Operands {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        if (!body.isConstructor()
-                && (opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD)
-                && touchRules.reportsUses()
-                && openFields.isCache(owner, name)) {
-            emit.usingTransients();
-        }
         switch (opcode) {
             case Opcodes.GETFIELD -> readField(owner, name, descriptor);
             case Opcodes.PUTFIELD -> {
@@ -224,9 +227,18 @@ final class Barriers extends Operands {
             emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterLoggedRead();
+        } else if (isNotStored(owner, name, operand(0))
+                && FieldChoice.forTypeQueries(openFields.index()).isTrackingUncertain(descriptor)) {
+            emit.beforeUnloggedRead();
+            super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
+            emit.afterTransientRead();
         } else {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
         }
+    }
+
+    private boolean isNotStored(String owner, String name, Kind holder) {
+        return touchRules.reportsUses() && isReportable(holder) && openFields.isNotStored(owner, name);
     }
 
     /** Returns whether a field is logged, but only the runtime can tell whether its value is tracked. */
@@ -257,6 +269,8 @@ final class Barriers extends Operands {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         if (declaring != null) {
             beforeLoggedWrite(declaring, owner, declaring.loggedField(name, descriptor), valueSlots);
+        } else if (isNotStored(owner, name, operand(valueSlots))) {
+            emit.beforeTransientWrite(owner, name, descriptor);
         } else if (openFields.mayChangeUnlogged(Opcodes.PUTFIELD, owner, name, descriptor)) {
             if (isReportable(operand(valueSlots))) {
                 emit.beforeUnloggedWrite(valueSlots);
@@ -387,6 +401,24 @@ final class Barriers extends Operands {
             construction.recordNew();
         }
         super.visitTypeInsn(opcode, type);
+        if (opcode == Opcodes.ANEWARRAY && !type.equals(Names.OBJECT)) { // Most others hold variable arguments.
+            afterArrayCreation();
+        }
+    }
+
+    @Override
+    public void visitIntInsn(int opcode, int operand) {
+        super.visitIntInsn(opcode, operand);
+        if (opcode == Opcodes.NEWARRAY) {
+            afterArrayCreation();
+        }
+    }
+
+    /** A library's arrays are left to {@code LibraryParts}, which knows of all that it has written. */
+    private void afterArrayCreation() {
+        if (!openFields.index().weavesLibrary()) {
+            emit.afterArrayCreation();
+        }
     }
 
     @Override
@@ -406,11 +438,6 @@ final class Barriers extends Operands {
         // A new untracked object is reported after the call, but only the stack before the call shows that it is new.
         boolean reportsCreation = touchRules.isEnabled() && createsUntracked(owner, name, argumentSlots);
         followsNewCollector = returnsNewCollector(owner, name);
-        if (!body.isConstructor()
-                && touchRules.reportsUses()
-                && (owner.equals("java/lang/ThreadLocal") || owner.startsWith("com/google/common/cache/"))) {
-            emit.usingTransients(); // Like a transient field, these keep their values through a rollback.
-        }
         UseRule use = touchRules.useOf(opcode, owner, name, descriptor);
         // A bridge stays one call: CGLIB would take the call of its scoped copy for the bridge's target.
         boolean isBridge = (body.access() & Opcodes.ACC_BRIDGE) != 0;
@@ -429,6 +456,20 @@ final class Barriers extends Operands {
         if (reportsCreation) {
             emit.afterUntrackedCreation();
         }
+        if (returnsNewArray(owner, name, descriptor)) {
+            afterArrayCreation();
+        }
+    }
+
+    /** Returns whether a method of the JDK that cannot be overridden is specified to return a new array. */
+    private static boolean returnsNewArray(String owner, String name, String descriptor) {
+        return owner.startsWith("[")
+                ? name.equals("clone")
+                : descriptor.contains(")[")
+                        && (owner.equals("java/lang/String")
+                                || owner.equals("java/util/regex/Pattern")
+                                || owner.equals("java/util/Arrays")
+                                || owner.startsWith("java/util/Base64$"));
     }
 
     /** Returns whether a call is a {@code System.arraycopy} into an array that this method has not created. */

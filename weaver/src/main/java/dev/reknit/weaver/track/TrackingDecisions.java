@@ -8,6 +8,7 @@ import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.StateField;
@@ -230,6 +231,18 @@ public final class TrackingDecisions {
         return new TreeSet<>(saving.subtypes().of(name));
     }
 
+    /** Returns whether a build knows that a class belongs to a dependency, and is not woven. */
+    public boolean isCopiedLibrary(String name) {
+        return scope.isClosed()
+                && index.origin(name).equals(Origin.DEPENDENCY)
+                && !RawClassFile.isPlatform(name)
+                && !name.startsWith("dev/reknit/")
+                && !scope.isOfNamedLibrary(name)
+                && index.find(name)
+                        .filter(each -> !each.isWoven() && !each.isOfNamedLibrary())
+                        .isPresent();
+    }
+
     /** Returns whether a class may need the {@link WorkflowRewriter}. */
     public boolean servesWorkflows(RawClassFile raw) {
         return saving.workflows().mayConcern(raw);
@@ -249,19 +262,6 @@ public final class TrackingDecisions {
     public List<Failure> outdatedPartProblems(
             ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans, boolean logsEffects) {
         return saving.outdatedPartProblems(type, classFile, nest, plans, logsEffects);
-    }
-
-    /**
-     * Returns the warnings about unwoven classes in the state of a class that has checkpointed methods, but is not
-     * durable.
-     */
-    public List<Failure> unwovenPartWarnings(ClassModel type, byte[] classFile, Plans plans) {
-        if (plans.checkpointed(type, classFile).isEmpty()) {
-            return List.of();
-        }
-        Outdated outdated = new Outdated(index, type, /* wasSkipped= */ any -> false, ownedTypes.libraries()::contains);
-        return outdated.ofRolledBackClass(
-                plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
     }
 
     /**
@@ -325,17 +325,10 @@ public final class TrackingDecisions {
         return explanations.of(type, nest, checkpointed);
     }
 
-    /**
-     * Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods.
-     *
-     * @param isOnlyRolledBack whether the class is neither durable nor has an atomic method
-     */
-    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner, boolean isOnlyRolledBack) {
+    /** Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods. */
+    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner) {
         return explanations.roles(
-                type,
-                isOwner ? StateTypes.of(type, index).declared() : Set.of(),
-                ownedTypes.libraries(),
-                isOnlyRolledBack);
+                type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), ownedTypes.libraries());
     }
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */

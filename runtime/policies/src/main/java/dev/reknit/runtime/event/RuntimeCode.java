@@ -71,8 +71,6 @@ public enum RuntimeCode implements Condition {
             "at",
             "if the method stops early when it is interrupted, make it throw, or set Timeout/discardLateResult"),
     LOCK_STORE_OPENED("lock", INFO, "lock store opened", "location", ""),
-    LOCK_FOLDER_TEMPORARY(
-            "lock", WARN, "no writable home folder, locks are temporary files", "folder", "set reknit.locks.folder"),
     LOCK_ACQUIRED("lock", DEBUG, "lock acquired", "", ""),
     LEADERSHIP_ACQUIRED("lock", INFO, "leadership acquired", "", ""),
     LEADER_ELECTION_FAILED("lock", WARN, "leader election failed, this process does not lead", "failure", ""),
@@ -104,7 +102,7 @@ public enum RuntimeCode implements Condition {
             WARN,
             "fields were not saved, and stay unset because their initializers do not run",
             "class fields",
-            "set @Checkpointed(initializeAddedFields = true), or make the fields not final and set them in an @AfterRecovery method; for an unwoven class, set state for its module in the plugin or the agent"),
+            "make the fields not final and set them in an @AfterRecovery method; for an unwoven class, set state for its module in the plugin or the agent"),
     RECOVERY_ORDER_CHANGED(
             "recovery",
             WARN,

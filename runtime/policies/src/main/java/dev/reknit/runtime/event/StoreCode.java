@@ -10,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 public enum StoreCode implements Condition {
     BACKUP_FAILED(ERROR, "backup failed", "store target failure", ""),
     BACKUP_FOUND_DAMAGE(WARN, "backup found damage or a loss of data", "store target reason", ""),
-    BACKUP_TARGET_MISSING(
-            WARN,
-            "backups are configured but have no target",
-            "store setting",
-            "set the property; no backups are made without it"),
     BACKUP_AHEAD_OF_STORE(
             WARN,
             "latest backup is ahead of the store",
@@ -62,11 +57,10 @@ public enum StoreCode implements Condition {
     DATABASE_WRITES_LOST(ERROR, "database has lost acknowledged writes, store stopped", "", ""),
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
-    STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
     SHARED_EDIT_DISCARDED(ERROR, "part changed without a lock, edit discarded", "object part", "edit it in a call"),
     SHARED_FIELD_NOT_RESET(
             WARN,
-            "transient field keeps its contents after a rollback or a change of another process",
+            "transient field keeps its contents after a change of another process",
             "field",
             "create a cache at its first use, and set it to null at each change; mark any other field @Ephemeral"),
     SHARED_OBJECT_OWNED(
@@ -110,11 +104,6 @@ public enum StoreCode implements Condition {
             "recovery dropped entries with equal keys, as acceptLoss allows",
             "object collections",
             "remove the name from acceptLoss once the objects have been saved again"),
-    RECOVERY_FINAL_FIELDS_DIFFER(
-            WARN,
-            "final fields keep constructor values instead of saved values",
-            "object fields",
-            "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral to drop those values"),
     RECOVERY_FINAL_OBJECT_REPLACED(
             WARN,
             "final object replaced, its views and listeners are stale",

@@ -3,6 +3,7 @@ package dev.reknit.runtime.lock;
 import dev.reknit.BreakerScope;
 import dev.reknit.Locked;
 import dev.reknit.LockedException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.Environment;
@@ -120,7 +121,7 @@ final class LockedPolicy implements Policy {
     }
 
     /** Returns the exception for a result that cannot wait for the release of the lock. */
-    IllegalArgumentException perishable(Class<?> type) {
+    private IllegalArgumentException perishable(Class<?> type) {
         return new IllegalArgumentException("Locked(\"" + locked.value() + "\") on " + method.site()
                 + ": the result, a "
                 + type.getName() + ", is or holds a ReadStream of Vert.x, which would lose its data while the lock is"
@@ -146,6 +147,8 @@ final class LockedPolicy implements Policy {
         try {
             return LeaseRegistry.of(environment)
                     .lock(lockName, method.site().owner().getClassLoader());
+        } catch (RefusedCallException noLockStore) {
+            throw noLockStore;
         } catch (RuntimeException e) {
             throw unusable(e);
         }

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
@@ -82,9 +81,6 @@ public final class Durables {
         // A stand-in, the temporary instance that replays a replicated object's calls, joins no store.
         if (!isDetached && !StandIn.takes(self, type)) {
             hazards.check(type.type(), homes.isReplicated(type));
-            if (homes.isReplicated(type)) {
-                checkReplicable(type);
-            }
             admit(new NewObject(self, type, type.identityOf(self)));
         }
     }
@@ -96,7 +92,6 @@ public final class Durables {
                     + " keeps a replica on each machine already; remove @Redundant from the class");
         }
         hazards.check(type.type(), /* replicated= */ false);
-        checkReplicable(type);
         Object primary = replicas.primary().self();
         admit(new NewObject(primary, type, type.identityOf(primary), /* byContainer= */ false, replicas::begin));
     }
@@ -114,7 +109,6 @@ public final class Durables {
         boolean replicated = homes.isReplicated(type);
         if (replicated) {
             hazards.check(type.type(), /* replicated= */ true);
-            checkReplicable(type);
         }
         if (identity != null) { // Null if the key is null.
             ObjectHome home = homes.of(type);
@@ -172,14 +166,6 @@ public final class Durables {
         return durable;
     }
 
-    private static void checkReplicable(DurableClass type) {
-        if (type.type().getAnnotation(Checkpointed.class).initializeAddedFields()) {
-            throw new IllegalStateException(
-                    type.type().getName()
-                            + " has replicas, each of which would run the initializers of added fields by itself; remove initializeAddedFields from @Checkpointed, and set such fields in a journaled method");
-        }
-    }
-
     private static String whyNotReplicated(@Nullable Identity identity) {
         return "was created by a container, and is not replicated because "
                 + (identity == null
@@ -226,10 +212,23 @@ public final class Durables {
     }
 
     public KeyedObjects keyed(DurableClass type) {
-        StoreSettings settings = stores().settings(type.store(), type.type().getClassLoader());
-        ObjectCache cache = caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
+        ObjectCache cache = cacheOf(type);
         boolean replicated = homes.isReplicated(type);
-        return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache, replicated));
+        return keyed.computeIfAbsent(
+                type.type(), any -> new KeyedObjects(this, type, cache, replicated, /* isCached= */ true));
+    }
+
+    /**
+     * Returns keyed objects that stay in memory only while they are in use, and so displace no others. For a class of
+     * the runtime that journals all its changes, and whose objects may be in several unshared stores.
+     */
+    public KeyedObjects uncached(DurableClass type) {
+        return new KeyedObjects(this, type, cacheOf(type), /* replicated= */ false, /* isCached= */ false);
+    }
+
+    private ObjectCache cacheOf(DurableClass type) {
+        StoreSettings settings = stores().settings(type.store(), type.type().getClassLoader());
+        return caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
     }
 
     /** Returns the live object with an identity, or null. Opens no store. */

@@ -133,7 +133,7 @@ final class ObjectCopy {
      */
     private @Nullable Object unsavedResult;
 
-    /** Whether the running call has rolled back changes, which a cache may still reflect. */
+    /** Whether the running call has rolled back changes. */
     private boolean hasRolledBack;
 
     // ---- for postponing checkpoints
@@ -301,16 +301,12 @@ final class ObjectCopy {
         durable.store().index().read(record);
     }
 
-    ForeignChanges foreignChanges() {
-        return foreignChanges(durable.unsaved());
-    }
-
     /**
-     * Returns the object that applies the records of other processes to a state, and creates it on first use. A part
+     * Returns the object that applies the records of other processes to the state, and creates it on first use. A part
      * with unsaved fields prevents that, unless its class is listed as {@link UnsavedFields#INDEPENDENT} of the state.
      */
-    static ForeignChanges foreignChanges(UnsavedState state) {
-        return state.foreign(UnsavedFields.INDEPENDENT);
+    ForeignChanges foreignChanges() {
+        return durable.unsaved().foreign(UnsavedFields.INDEPENDENT);
     }
 
     // ---- reloads
@@ -553,27 +549,8 @@ final class ObjectCopy {
         }
     }
 
-    /** As {@link ConstructedState#captureCaches}. The task has no effect once the call has unlocked the object. */
-    @Nullable
-    Runnable captureCaches() {
-        Runnable restoring = constructed.captureCaches();
-        if (restoring == null) {
-            return null;
-        }
-        long changesOfCall = changes();
-        return () -> {
-            if (changes() == changesOfCall) {
-                restoring.run();
-            }
-        };
-    }
-
-    /** @param isIdle whether no method of the object is running, which could rely on its unsaved fields */
-    void rolledBack(boolean isIdle) {
+    void rolledBack() {
         hasRolledBack = true;
-        if (isIdle) {
-            boolean unused = resetCaches(); // endCall tries again, and handles a failure.
-        }
     }
 
     /** Ends the changes of a call, after its commit or rollback. */
@@ -584,27 +561,10 @@ final class ObjectCopy {
             if (image.isDiscarded() || (hasRolledBack && !isSaved(durable))) {
                 exact.acceptChanges();
             }
-            boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
-            if (mayHaveStaleCaches) {
-                boolean isReset = resetCaches();
-                if (!isReset) {
-                    image.discard();
-                }
-            }
         } finally {
             unsavedResult = null;
             hasRolledBack = false;
             endChanges();
-        }
-    }
-
-    /** Returns false if the object has to be reloaded instead. */
-    private boolean resetCaches() {
-        try {
-            constructed.resetAfterRollback(durable.unsaved(), home::reportNotReset);
-            return true;
-        } catch (RuntimeException | VirtualMachineError unfinished) {
-            return false; // The rollback has to end. The reload reports a failure that persists.
         }
     }
 

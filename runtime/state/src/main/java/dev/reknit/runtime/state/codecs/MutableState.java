@@ -79,7 +79,7 @@ public final class MutableState {
         if (type.isArray()) {
             return null;
         }
-        if (object instanceof Enum<?>) {
+        if (object instanceof Enum<?> || ThreadSafety.isMeter(type)) {
             return contents;
         }
         TypeRules.Rule rule = TypeRules.find(type);

@@ -77,7 +77,7 @@ public final class TypeRules {
             java.lang.reflect.Proxy java.net.http.HttpClient javax.sql.DataSource
             java.util.logging.Logger java.lang.System$Logger org.slf4j.Logger org.slf4j.Marker
             org.apache.logging.log4j.Logger org.apache.commons.logging.Log org.jboss.logging.Logger
-            org.springframework.beans.factory.BeanFactory
+            org.springframework.beans.factory.BeanFactory org.springframework.beans.factory.ObjectProvider
             """);
         share(Reach.JDK, """
             java.util.concurrent.Executor java.util.concurrent.ThreadFactory
@@ -90,7 +90,8 @@ public final class TypeRules {
             java.lang.Object java.lang.Number java.lang.Record java.lang.Enum java.util.AbstractCollection java.util.AbstractList
             java.util.AbstractSequentialList java.util.AbstractSet java.util.AbstractQueue java.util.AbstractMap
             java.util.EventObject java.util.Dictionary java.time.Clock java.time.ZoneId
-            java.time.chrono.AbstractChronology
+            java.time.chrono.AbstractChronology java.nio.file.spi.FileSystemProvider
+            java.nio.file.attribute.UserPrincipalLookupService
             """);
     }
 

@@ -5,18 +5,24 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FieldsCodec;
 import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
+import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.copy.CaptureLayouts.Origin;
+import dev.reknit.runtime.state.copy.Declarations.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +45,7 @@ public final class Capture implements Codec.References {
     private final Deque<Found> pending = new ArrayDeque<>(4);
 
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
-    private final List<Unsaved> unsaved = new ArrayList<>(0);
+    private List<Unsaved> unsaved = List.of();
     private final boolean failsIfUncapturable;
     /** The receiver given to {@link #reached}, from which an error message searches the path; or null. */
     private @Nullable Object reachedFrom;
@@ -56,10 +62,19 @@ public final class Capture implements Codec.References {
     /** Whether the root is a durable object, whose state excludes a container's beans. */
     private boolean isRootDurable;
 
+    /** The scope for which the {@link Declarations} are followed; null if they are not. */
+    private @Nullable LogScope asking;
+
+    /** The object from which that scope has read the root; null if it is unknown. */
+    private @Nullable Object holder;
+
+    /** See {@link GraphSnapshot#owned}. */
+    private @Nullable Set<Object> owned;
+
     // The callbacks of a codec do not receive the object that it saves, the referrer. So save() describes it here.
 
-    /** The path of the referrer; null while the roots are added. */
-    private @Nullable ObjectPath referrerPath;
+    /** The referrer; null while the roots are added. */
+    private @Nullable Found referrer;
 
     /**
      * Whether the path to the references has a transient field. They are then <i>optional</i>: an object that cannot be
@@ -67,7 +82,28 @@ public final class Capture implements Codec.References {
      */
     private boolean referrerIsOptional;
 
-    private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}
+    /** Whether the references are also skipped if they {@linkplain CaptureLayouts#isService are services}. */
+    private boolean referrerLeavesServices;
+
+    /** Whether the fields that are {@linkplain FieldsCodec#isUnsaved only rolled back} are left out. */
+    private boolean omitsUnsaved;
+
+    private List<Object> optionalViews = Collections.emptyList();
+
+    record Found(
+            Object object,
+            ObjectPath place,
+            CaptureLayout layout,
+            @Nullable Found referrer,
+            byte verdictNumber, // With a reference, an instance would be larger.
+            boolean optional,
+            boolean leavesServices) {
+        private static final Verdict[] VERDICTS = Verdict.values();
+
+        Verdict verdict() {
+            return VERDICTS[verdictNumber];
+        }
+    }
 
     /**
      * Begins a traversal.
@@ -79,6 +115,13 @@ public final class Capture implements Codec.References {
         this.layouts = layouts;
         this.seen = seen;
         this.failsIfUncapturable = failsIfUncapturable;
+    }
+
+    /** Has the traversal follow the {@link Declarations}, given the object from which a scope has read the root. */
+    public Capture asking(LogScope scope, @Nullable Object rootHolder) {
+        asking = scope;
+        holder = rootHolder;
+        return this;
     }
 
     /** Adds the receiver as a root. Its fields are copied even if its type normally needs no copy, such as an enum. */
@@ -93,6 +136,19 @@ public final class Capture implements Codec.References {
     public void reached(Object object, @Nullable Object receiver) {
         reachedFrom = receiver;
         root(object);
+    }
+
+    /** Has the traversal copy only the data that it can restore, and reject nothing. Precedes the root. */
+    public Capture optional() {
+        referrerIsOptional = true;
+        referrerLeavesServices = true;
+        return this;
+    }
+
+    /** Sets whether the traversal leaves out the transient fields that no store has. */
+    public Capture omittingUnsaved(boolean omits) {
+        omitsUnsaved = omits;
+        return this;
     }
 
     /** Adds an argument as a root. */
@@ -119,7 +175,9 @@ public final class Capture implements Codec.References {
                 throw new CaptureRejection(saved, layouts).of(unsaved, reachedFrom);
             }
             completed = true;
-            return new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
+            GraphSnapshot snapshot = new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
+            snapshot.owned = owned;
+            return snapshot;
         } finally {
             if (!completed) {
                 added.forEach(seen::remove);
@@ -153,7 +211,9 @@ public final class Capture implements Codec.References {
     private <T, S> void save(Codec<T, S> codec, Found found) {
         T object = (T) found.object();
         boolean isTransient = codec instanceof FieldsCodec fields && fields.isTransient();
-        if (isTransient && Libraries.isResource(object)) {
+        boolean isUnsaved = codec instanceof FieldsCodec fields && fields.isUnsaved();
+        if ((isUnsaved && omitsUnsaved)
+                || (isTransient && Libraries.isResource(object) && !layouts.isOfApplication(object.getClass()))) {
             return;
         }
         S contents;
@@ -162,7 +222,7 @@ public final class Capture implements Codec.References {
         } catch (Exception | LinkageError failure) {
             String reason = "reading " + object.getClass().getName() + " threw " + failure;
             if (!found.optional()) {
-                unsaved.add(new Unsaved(object, found.place(), reason, failure));
+                addUnsaved(new Unsaved(object, found.place(), reason, failure));
             }
             return;
         } catch (Error fatal) {
@@ -178,8 +238,11 @@ public final class Capture implements Codec.References {
         if (size >= LargeCopies.LARGE && size > (largest == null ? 0 : largest.elements())) {
             largest = new LargeCopies.Copy(object, found.place(), size);
         }
-        referrerPath = found.place();
+        referrer = found;
         referrerIsOptional = found.optional() || isTransient;
+        // The thread-safe objects within a library's object belong to its data.
+        referrerLeavesServices =
+                isUnsaved || (found.leavesServices() && layouts.originOf(object.getClass()) != Origin.LIBRARY);
         codec.references(contents, this);
     }
 
@@ -233,8 +296,11 @@ public final class Capture implements Codec.References {
     }
 
     /** Queues an object unless it needs no copy. {@code step} is the last step of its {@link ObjectPath}. */
+    @SuppressWarnings("EnumOrdinal") // Found.verdict() reverses it.
     private void enqueue(Object target, Object step, CaptureLayout layout) {
-        if (layout.isShared() || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))) {
+        if (layout.isShared()
+                || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))
+                || (referrerLeavesServices && layouts.isService(target))) {
             return;
         }
         // A JVM would copy an object that only lacks metadata, so it is neither skipped nor merely reported.
@@ -245,15 +311,57 @@ public final class Capture implements Codec.References {
         if (referrerIsOptional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
             return;
         }
-        if (seen.add(target)) {
+        Verdict verdict = asking == null || layout.refusal() != null || seen.contains(target)
+                ? Verdict.OPEN
+                : Declarations.of(target, referrer, holder, asking);
+        if (verdict != Verdict.SERVICE && seen.add(target)) {
             added.add(target);
-            ObjectPath at = new ObjectPath(referrerPath, step);
+            if (referrerLeavesServices && PartLayout.of(target).mayWriteElsewhere()) {
+                noteView(target);
+            }
+            ObjectPath at = new ObjectPath(referrer == null ? null : referrer.place(), step);
+            if (verdict == Verdict.OWNED) {
+                addOwned(target);
+            }
             if (layout.refusal() == null) {
-                pending.add(new Found(target, at, layout, referrerIsOptional));
+                pending.add(new Found(
+                        target,
+                        at,
+                        layout,
+                        referrer,
+                        (byte) verdict.ordinal(),
+                        referrerIsOptional,
+                        referrerLeavesServices));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
-                unsaved.add(new Unsaved(target, at, reason, null));
+                addUnsaved(new Unsaved(target, at, reason, null));
             }
+        }
+    }
+
+    private void noteView(Object view) {
+        if (optionalViews.isEmpty()) {
+            optionalViews = new ArrayList<>(1);
+        }
+        optionalViews.add(view);
+    }
+
+    /** Returns the copied buffers and wrappers that are not known to be state, but may write to a part of it. */
+    public List<Object> optionalViews() {
+        return optionalViews;
+    }
+
+    private void addUnsaved(Unsaved part) {
+        unsaved = unsaved.isEmpty() ? new ArrayList<>() : unsaved;
+        unsaved.add(part);
+    }
+
+    private void addOwned(Object object) {
+        if (referrer == null) {
+            owned = seen; // It contains all that the root leads to.
+        } else {
+            owned = owned == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : owned;
+            owned.add(object);
         }
     }
 
