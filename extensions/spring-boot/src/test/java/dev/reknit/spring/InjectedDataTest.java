@@ -34,7 +34,7 @@ class InjectedDataTest {
         }
     }
 
-    @Checkpointed
+    @Checkpointed(recoverFinals = true)
     static class WithFunction implements Counting {
         private final IntSupplier numbers;
 

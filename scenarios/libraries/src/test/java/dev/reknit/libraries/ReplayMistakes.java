@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * input that is not recorded, or a repeated side effect, changes the data that is shown.
  */
 final class ReplayMistakes {
-    private static final String LOCKS = Mistake.option("-Dreknit.locks.type=folder");
+    private static final String LOCKS = Edits.option("-Dreknit.locks.type=folder");
     private static final String CALLS = "@Checkpointed(journal = JournalMode.CALLS)";
     private static final String REPLICATED = "@Replicated @Checkpointed";
     private static final String ADD = COUNT + "@Journaled int add(int more) { return n += more; } ";

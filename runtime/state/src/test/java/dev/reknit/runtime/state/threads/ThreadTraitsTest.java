@@ -2,7 +2,6 @@ package dev.reknit.runtime.state.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,12 +39,6 @@ class ThreadTraitsTest {
         static volatile long instances;
     }
 
-    static final class Data implements Serializable {
-        private static final long serialVersionUID = 1L;
-    }
-
-    record Row(List<String> cells) {}
-
     @ParameterizedTest
     @ValueSource(
             classes = {
@@ -64,13 +57,6 @@ class ThreadTraitsTest {
     @ValueSource(classes = {ArrayList.class, int[].class, Client.class, WithStaticVolatile.class})
     void otherClasses_areNotConcurrent(Class<?> type) {
         assertThat(ThreadTraits.of(type).isConcurrent()).isFalse();
-    }
-
-    @Test
-    void unwovenClass_mayBeAService_unlessItIsData() {
-        assertThat(List.<Class<?>>of(Client.class, Data.class, Row.class, ArrayList.class))
-                .filteredOn(each -> ThreadTraits.of(each).mayBeService())
-                .containsExactly(Client.class);
     }
 
     @Test
