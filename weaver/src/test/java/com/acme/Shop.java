@@ -59,8 +59,8 @@ class Order {
         }
     }
 
-    int logged() {
-        return Math.min(log.size(), seen.size());
+    String logged() {
+        return log.size() + " ephemeral, " + seen.size() + " transient";
     }
 
     @Override

@@ -3,11 +3,13 @@ package dev.reknit.weaver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Retry;
 import dev.reknit.weaver.model.ClassIndex;
 import java.util.function.IntSupplier;
 import net.bytebuddy.jar.asm.AnnotationVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
+import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -34,7 +36,7 @@ class OldClassFilesTest {
     }
 
     /**
-     * Generates a class with a retried and checkpointed {@code getAsInt}. Each attempt increments the transient field
+     * Generates a class with a retried and checkpointed {@code getAsInt}. Each attempt increments the ephemeral field
      * {@code attempts} and the field {@code changes}, and the first two fail. The method returns {@code 100 * attempts
      * + changes}, which is 301 if the failed attempts were rolled back.
      */
@@ -42,7 +44,9 @@ class OldClassFilesTest {
         ClassWriter type = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         String[] interfaces = {Type.getInternalName(IntSupplier.class)};
         type.visit(version, Opcodes.ACC_PUBLIC | Opcodes.ACC_SUPER, NAME, null, "java/lang/Object", interfaces);
-        type.visitField(Opcodes.ACC_TRANSIENT, "attempts", "I", null, null).visitEnd();
+        FieldVisitor attempts = type.visitField(0, "attempts", "I", null, null);
+        attempts.visitAnnotation(Type.getDescriptor(Ephemeral.class), true).visitEnd();
+        attempts.visitEnd();
         type.visitField(0, "changes", "I", null, null).visitEnd();
         writeConstructor(type.visitMethod(Opcodes.ACC_PUBLIC, "<init>", "()V", null, null));
         writeBody(type.visitMethod(Opcodes.ACC_PUBLIC, "getAsInt", "()I", null, null));

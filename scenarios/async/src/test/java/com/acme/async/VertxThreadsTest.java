@@ -181,7 +181,12 @@ class VertxThreadsTest {
             return wrap.apply(each);
         });
 
-        Future<?> body = on(loop, () -> downloads.fetchAny(work).compose(any -> response.join().body())).get();
+        Future<?> body = on(
+                        loop,
+                        () -> downloads
+                                .fetchAny(work)
+                                .compose(any -> response.join().body()))
+                .get();
         respond(200);
         runUntil(body::isComplete);
         time.advance(ZERO); // Runs the scheduled release, which finds the lock released.

@@ -118,7 +118,10 @@ class ConstantsTest {
     @Test
     void editedConstants_leaveTheStoredData() throws Exception {
         DeclaringProgram program = started(Way.BUILD)
-                .build(SHOP.replace("Rate(19)", "Rate(21)").replace("= new Role(\"admin\"); static", "= new Role(\"root\"); static"), List.of());
+                .build(
+                        SHOP.replace("Rate(19)", "Rate(21)")
+                                .replace("= new Role(\"admin\"); static", "= new Role(\"root\"); static"),
+                        List.of());
 
         String kept = "19 false true | open true | admin false true false 2 | true 7";
         assertThat(program.run(false)).isEqualTo(kept);
@@ -139,10 +142,12 @@ class ConstantsTest {
     void holderWhoseInitializerHasEffects_isNotInitialized_andIsReported() throws Exception {
         DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder)
                 .build(
-                        SHOP + "class Tool { static final Role CLERK = new Role(\"clerk\"); static { System.out.println(\"tool\"); } }",
+                        SHOP
+                                + "class Tool { static final Role CLERK = new Role(\"clerk\"); static { System.out.println(\"tool\"); } }",
                         List.of());
 
-        assertThat(program.problems()).anyMatch(each -> each.message().contains("reknit/constants = com.acme.Tool.CLERK"));
+        assertThat(program.problems())
+                .anyMatch(each -> each.message().contains("reknit/constants = com.acme.Tool.CLERK"));
         assertThat(program.run(false)).isEqualTo(SAME);
     }
 }

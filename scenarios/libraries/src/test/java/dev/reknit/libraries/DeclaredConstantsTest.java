@@ -78,7 +78,9 @@ class DeclaredConstantsTest {
                         "reknit/constants = com.acme.Policy.EVEN_BOOKS",
                         "reknit/constants = com.acme.Patron.IS_RARE");
         lines.addAll(linesIn(program.build(source, lines).run(false, "1")));
-        assertThat(lines).isEqualTo(LINES.stream().filter(each -> !each.endsWith("Roles")).toList());
+        assertThat(lines)
+                .isEqualTo(
+                        LINES.stream().filter(each -> !each.endsWith("Roles")).toList());
         assertThat(program.build(source, lines).problems()).isEmpty();
         assertThat(program.run(true, "4", "checkpoint", "2")).isEqualTo(EXACT);
         assertThat(program.run(true, "3")).isEqualTo(EXACT);

@@ -57,9 +57,7 @@ class SilentFaultWarningsTest {
     void reportedFaults_occur_andKeepTheirRules() throws Exception {
         DeclaringProgram program = build(FAULTS.formatted(""));
 
-        assertThat(program.problems())
-                .map(Problem::code)
-                .containsExactly(WeaveCode.STATE_HAS_POOL_INSTANCES);
+        assertThat(program.problems()).map(Problem::code).containsExactly(WeaveCode.STATE_HAS_POOL_INSTANCES);
         assertThat(program.run(false, "old")).isEqualTo("old true true 3");
         assertThat(program.run(false, "new")).isEqualTo("old true true 3");
     }
@@ -213,7 +211,8 @@ class SilentFaultWarningsTest {
                     @Ephemeral private Outside outside;
                 }""";
         assertThat(rejectedClasses(source.replace("INTERNS", interns))).containsExactlyInAnyOrder("Unit", "Heir");
-        assertThat(rejectedClasses(source.replace("INTERNS", interns).replace("private List<Unit> units; private Heir heir;", "")))
+        assertThat(rejectedClasses(
+                        source.replace("INTERNS", interns).replace("private List<Unit> units; private Heir heir;", "")))
                 .containsExactly("Circle");
     }
 

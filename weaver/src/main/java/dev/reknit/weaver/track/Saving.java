@@ -168,7 +168,8 @@ final class Saving {
         Set<String> candidates = new HashSet<>(subtypes.of(DurableCheck.ANY_TYPE));
         candidates.addAll(state);
         candidates.addAll(nestMembers.members().keySet());
-        ConstantHolders.of(candidates, state, index).forEach(each -> names.add(ConstantSerializer.HOLDER_PREFIX + each));
+        ConstantHolders.of(candidates, state, index)
+                .forEach(each -> names.add(ConstantSerializer.HOLDER_PREFIX + each));
         for (String each : renamed) {
             if (!names.contains(each)) {
                 names.add(RenamedClasses.PREFIX + each);

@@ -35,7 +35,7 @@ class RestoredShopTest {
         }
         var logged = type.getSuperclass().getDeclaredMethod("logged");
         logged.setAccessible(true);
-        assertThat(logged.invoke(order)).as("what is no state is not put back").isEqualTo(4);
+        assertThat(logged.invoke(order)).isEqualTo("4 ephemeral, 1 transient");
         assertThat(loader.tracked).contains("com/acme/Order", "com/acme/Line");
     }
 

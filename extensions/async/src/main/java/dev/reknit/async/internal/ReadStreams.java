@@ -44,7 +44,9 @@ final class ReadStreams {
         return ReadStreams.<Class<?>>reaches(
                 type,
                 each -> SHAPES.get(each).isStream(),
-                each -> SHAPES.get(each).fields().stream().filter(field -> !field.isSynthetic()).map(Field::getType));
+                each -> SHAPES.get(each).fields().stream()
+                        .filter(field -> !field.isSynthetic())
+                        .map(Field::getType));
     }
 
     /** Searches a value, its fields and its elements. Returns true also if the search cannot see all of them. */
@@ -52,7 +54,9 @@ final class ReadStreams {
         int[] visits = {0};
         return reaches(
                 value,
-                each -> each == UNKNOWN || ++visits[0] == MAX_VISITS || SHAPES.get(each.getClass()).isStream(),
+                each -> each == UNKNOWN
+                        || ++visits[0] == MAX_VISITS
+                        || SHAPES.get(each.getClass()).isStream(),
                 ReadStreams::parts);
     }
 

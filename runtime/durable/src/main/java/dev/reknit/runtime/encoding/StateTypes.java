@@ -239,7 +239,9 @@ public final class StateTypes {
         }
         // Only a reference was stored: the name of a constant, or the key of another durable object.
         if (descriptor.kind() == Kind.NAMED) {
-            return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type).reading(descriptor.constants()) : OwnerSerializer.of(type);
+            return ConstantSerializer.isOf(descriptor)
+                    ? ConstantSerializer.of(type).reading(descriptor.constants())
+                    : OwnerSerializer.of(type);
         }
         return requireSameKind(inStoredFormat(type, descriptor), descriptor);
     }

@@ -30,7 +30,8 @@ public final class RequestBodies {
 
     /** Returns whether an object is a body that may not be sent again. */
     public static boolean isOneShot(Object body) {
-        return Boolean.TRUE.equals(IS_ONE_SHOT.read(body)) || Boolean.FALSE.equals(IS_REPEATABLE.read(body))
+        return Boolean.TRUE.equals(IS_ONE_SHOT.read(body))
+                || Boolean.FALSE.equals(IS_REPEATABLE.read(body))
                 || (LENGTH.read(body) instanceof Long length && length < 0);
     }
 

@@ -88,7 +88,8 @@ public final class ReadOnce {
     private static final class Fields extends ClassValue<List<Field>> {
         static final Fields OF = new Fields();
 
-        private static final List<Class<?>> INPUTS = List.of(InputStream.class, Reader.class, ReadableByteChannel.class);
+        private static final List<Class<?>> INPUTS =
+                List.of(InputStream.class, Reader.class, ReadableByteChannel.class);
 
         @Override
         protected List<Field> computeValue(Class<?> type) {

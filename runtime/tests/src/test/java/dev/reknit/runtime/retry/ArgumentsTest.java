@@ -15,8 +15,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
@@ -95,13 +95,16 @@ class ArgumentsTest {
 
         assertThat(attemptsWith(upload)).isEqualTo(2);
         assertThat(attemptsWith(new Part("a", List.of(upload)))).isEqualTo(2);
-        assertThat(attemptsWith(request.PUT(BodyPublishers.ofString("a")).build())).isEqualTo(2);
+        assertThat(attemptsWith(request.PUT(BodyPublishers.ofString("a")).build()))
+                .isEqualTo(2);
 
         upload.body = stream;
         assertThat(attemptsWith(upload)).isOne();
         assertThat(attemptsWith(new Part("a", List.of(upload)))).isOne();
         assertThat(attemptsWith(new Part("a", ByteBuffer.allocate(1)))).isOne();
-        assertThat(attemptsWith(request.PUT(BodyPublishers.ofInputStream(() -> stream)).build())).isOne();
+        assertThat(attemptsWith(
+                        request.PUT(BodyPublishers.ofInputStream(() -> stream)).build()))
+                .isOne();
     }
 
     @Test

@@ -131,7 +131,10 @@ final class Constants {
     /** Reports a class without constants or {@code equals} that keeps its instances in a static array or collection. */
     private void checkInterned(Problems problems) {
         String own = "L" + type.name() + ";";
-        boolean isUnequal = hasIdentity(type, each -> each.method("readResolve", "()Ljava/lang/Object;").isPresent())
+        boolean isUnequal = hasIdentity(
+                        type,
+                        each -> each.method("readResolve", "()Ljava/lang/Object;")
+                                .isPresent())
                 && NamedConstants.of(type).noneMatch(each -> each.descriptor().equals(own));
         type.fields().stream()
                 .filter(each -> isUnequal && each.isStatic())
@@ -179,7 +182,8 @@ final class Constants {
     /** The constants in a value's own class or its superclasses are saved by name without a declaration. */
     private boolean isRecoveredUnequal(ClassModel value) {
         return hasIdentity(value, each -> each.name().equals(type.name()))
-                && !(Application.of(durable.index(), durable.type().name()).weaves(value) && ConstantHolders.keepsIdentity(type, value, durable.index()));
+                && !(Application.of(durable.index(), durable.type().name()).weaves(value)
+                        && ConstantHolders.keepsIdentity(type, value, durable.index()));
     }
 
     /** Returns whether a class is saved as data without {@code equals}, and no class of its hierarchy is exempt. */

@@ -215,9 +215,8 @@ public final class RunHandle implements WorkflowRun {
         Values values = valuesOf(type);
         Objects.requireNonNull(timeout, "timeout");
         if (Execution.current() != null || UndoLog.current() != null || CallingThread.inTransaction()) {
-            throw new RefusedCallException(
-                    "WorkflowRun.ask is called in the body of a workflow, a transaction or a"
-                            + " checkpointed call, which cannot wait. Call it outside, or in a step that is not atomic");
+            throw new RefusedCallException("WorkflowRun.ask is called in the body of a workflow, a transaction or a"
+                    + " checkpointed call, which cannot wait. Call it outside, or in a step that is not atomic");
         }
         Served receiver = engine.served.values().stream()
                 .filter(each -> each.operation.name().equals(name()))

@@ -63,7 +63,9 @@ record ConstantData(String classes, String objects) {
                 changed.put(type, mapping);
             }
         }
-        return constant != null && new Comparison(changed, new IdentityHashMap<>()).isSame(copy, constant) ? constant : copy;
+        return constant != null && new Comparison(changed, new IdentityHashMap<>()).isSame(copy, constant)
+                ? constant
+                : copy;
     }
 
     /**

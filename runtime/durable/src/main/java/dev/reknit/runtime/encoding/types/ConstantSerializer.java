@@ -234,7 +234,8 @@ public final class ConstantSerializer extends Serializer {
     @Nullable
     Field find(String name) {
         Stream<Field> fields = isOfOtherClass(name)
-                ? ofOtherClasses.stream().filter(each -> DeclaredConstants.namesOf(each).contains(name))
+                ? ofOtherClasses.stream()
+                        .filter(each -> DeclaredConstants.namesOf(each).contains(name))
                 : Stream.of(type().getDeclaredFields())
                         .filter(this::isConstant)
                         .filter(each -> each.getName().equals(name)

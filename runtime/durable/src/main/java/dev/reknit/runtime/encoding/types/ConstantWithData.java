@@ -69,7 +69,9 @@ final class ConstantWithData extends Serializer {
     private Object resolve(StateTypes types) {
         Field field = constants.find(name);
         Object constant = field == null ? null : ConstantSerializer.value(field);
-        if (field != null && constant != null && (constants.of(constant) == this || DeclaredConstants.declares(types, field))) {
+        if (field != null
+                && constant != null
+                && (constants.of(constant) == this || DeclaredConstants.declares(types, field))) {
             return constant;
         }
         if (ConstantSerializer.isOfOtherClass(name)) {

@@ -25,7 +25,8 @@ final class ReadResolve {
 
     /** Returns the object that takes the place of one that has just been created from its saved fields. */
     static Object apply(Object made, StateReader from) {
-        Method method = made instanceof Serializable ? METHODS.get(made.getClass()).orElse(null) : null;
+        Method method =
+                made instanceof Serializable ? METHODS.get(made.getClass()).orElse(null) : null;
         if (method == null) {
             return made;
         }
@@ -41,7 +42,8 @@ final class ReadResolve {
         } catch (IOException | RuntimeException e) {
             throw new StateReadException(name + " rejects its saved state: " + e + remedy, e);
         }
-        if (resolved == null || !Serializers.of(resolved.getClass()).descriptor().isFixed()) {
+        if (resolved == null
+                || !Serializers.of(resolved.getClass()).descriptor().isFixed()) {
             throw new StateReadException(name + " returns null, or an object with fields that are not final" + remedy);
         }
         if (resolved != made) {

@@ -74,8 +74,9 @@ final class ArrayListUndo {
             Object old = log.takeReference();
             TrackedArrayList<@Nullable Object> list =
                     (TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference());
+            List<@Nullable Object> elements = list; // NullAway does not see that the override accepts null.
             if (list.size() < oldSize) {
-                list.add(index, old);
+                elements.add(index, old);
             }
             list.rolledBack();
         }
