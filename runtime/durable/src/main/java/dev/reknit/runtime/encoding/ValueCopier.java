@@ -86,7 +86,7 @@ public final class ValueCopier {
                     Arrays.asList(entry.getKey(), entry.getValue()), Arrays.asList(that.getKey(), that.getValue()));
         }
         // The objects are known to be unequal, which proves nothing unless their class defines equals.
-        return !hasEquals(one.getClass());
+        return !Serializers.hasEquals(one.getClass());
     }
 
     private boolean areAlike(Collection<?> some, Collection<?> others) {
@@ -101,14 +101,5 @@ public final class ValueCopier {
             }
         }
         return true;
-    }
-
-    /** Returns whether a class overrides {@code equals}. */
-    public static boolean hasEquals(Class<?> type) {
-        try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException unregistered) {
-            return true; // A native image hides an overriding method that has no metadata.
-        }
     }
 }

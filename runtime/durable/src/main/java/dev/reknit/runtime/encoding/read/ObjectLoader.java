@@ -193,7 +193,12 @@ public final class ObjectLoader implements ReadContext {
         reuse = new PartReuse(this, live);
     }
 
-    /** Creates an object and all that it leads to; see {@link GraphDecoding#read}. */
+    @Override
+    public ReadContext newGraph() {
+        return new ObjectLoader(types);
+    }
+
+    @Override
     public Object read(long number) {
         return ApplicationCode.run(() -> {
             types.admit(stored.classes());
@@ -423,11 +428,10 @@ public final class ObjectLoader implements ReadContext {
     @Override
     public Object bindIfAbsent(long number, Object empty) {
         Object existing = slots.objects[stored.slot(number)];
-        if (existing != null) {
-            return existing;
+        if (existing == null) {
+            refill(number, empty);
         }
-        refill(number, empty);
-        return empty;
+        return existing == null ? empty : existing;
     }
 
     /**
@@ -520,8 +524,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Loads the non-final fields and the contents of an object. */
     void load(int slot) {
-        boolean isLeftToReuse = reuse != null && reuse.load(slot, avoidsEager(), lenientSlots.get(slot));
-        if (isLeftToReuse) {
+        if (reuse != null && reuse.load(slot, avoidsEager(), lenientSlots.get(slot))) {
             return;
         }
         StoredClass type = typeOf(slot);
@@ -685,9 +688,8 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public StoredClass readAs(StoredClass type, ByteInput in) {
-        return lenient && unknown.containsValue(type, in)
-                ? ResolvedClass.of(type).opaque()
-                : type;
+        boolean isOpaque = lenient && unknown.containsValue(type, in);
+        return isOpaque ? ResolvedClass.of(type).opaque() : type;
     }
 
     @Override
@@ -717,8 +719,6 @@ public final class ObjectLoader implements ReadContext {
     private boolean canResolve(StoredClass type, ByteInput in) {
         return NamedValueLookup.resolve(ConstructorValues.read(type.descriptor, in, types), types, namedValues) != null;
     }
-
-    // ---- access for the reader and the other classes of the load
 
     @Override
     public StateTypes types() {

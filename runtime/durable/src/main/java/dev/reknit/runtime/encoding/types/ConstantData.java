@@ -3,11 +3,9 @@ package dev.reknit.runtime.encoding.types;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.encoding.CallDecoding;
-import dev.reknit.runtime.encoding.CallEncoding;
-import dev.reknit.runtime.encoding.CallShape;
 import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Refusal;
@@ -15,7 +13,6 @@ import dev.reknit.runtime.encoding.stored.StoredClass;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,40 +21,44 @@ import org.jspecify.annotations.Nullable;
  * The data of an immutable constant, which is stored once, in the description of its class.
  *
  * @param classes the descriptions of the classes in {@code objects}; each character is one byte
- * @param objects the constant and its parts, encoded like the only argument of a call
+ * @param objects the constant and its parts, as a record of objects; the constant has the number 1
  */
 record ConstantData(String classes, String objects) {
-    private static final CallShape SHAPE = CallShape.of("a constant", List.of("value"), List.of("Ljava/lang/Object;"));
-
     /** Returns the data of a constant; null if a part of it can change, or cannot be saved. */
     static @Nullable ConstantData of(Object constant) {
         ClassTable classes = new ClassTable();
         classes.hasConstantsAsData = true;
-        CallEncoding encoding = new CallEncoding(classes);
-        boolean[] isFixed = {true};
+        StateWriter to = new StateWriter(classes, new CallNumbers());
+        to.putObject(constant);
+        to.cutTo(0);
         try {
-            encoding.begin().putObject(constant);
-            int length = encoding.end((part, number) ->
-                    !(isFixed[0] &= Serializers.of(part).descriptor().isFixed()));
-            return isFixed[0]
-                    ? new ConstantData(
-                            new String(classes.describe(0), ISO_8859_1),
-                            new String(encoding.bytes(), 0, length, ISO_8859_1))
-                    : null;
+            while (!to.queue().isEmpty()) {
+                long number = to.queue().number();
+                Object part = to.queue().take();
+                Serializer serializer = Serializers.of(part);
+                if (!serializer.descriptor().isFixed()) {
+                    return null;
+                }
+                int lengthAt = to.putHead(number, to.classOf(serializer));
+                serializer.write(part, to);
+                to.putLengthAt(lengthAt);
+            }
         } catch (Refusal | StateCaptureException unsaveable) {
             return null;
         }
+        return new ConstantData(
+                new String(classes.describe(0), ISO_8859_1), new String(to.bytes(), 0, to.length(), ISO_8859_1));
     }
 
     /** Returns the constant if it has this data, apart from added fields. Otherwise returns a new object with it. */
-    Object read(StateTypes types, @Nullable Object constant) {
-        CallDecoding decoding = new CallDecoding(types);
-        decoding.classes(classes.getBytes(ISO_8859_1));
-        byte[] bytes = objects.getBytes(ISO_8859_1);
-        Object copy = Objects.requireNonNull(decoding.arguments(bytes, 0, bytes.length, SHAPE, SHAPE, Map.of())[0]);
+    Object read(ReadContext outer, @Nullable Object constant) {
+        ReadContext graph = outer.newGraph();
+        graph.stored().record(RecordSink.CLASSES, classes.getBytes(ISO_8859_1));
+        graph.stored().record(RecordSink.OBJECTS, objects.getBytes(ISO_8859_1));
+        Object copy = graph.read(1);
         Map<Class<?>, FieldMapping> changed = new IdentityHashMap<>();
-        for (StoredClass each : decoding.loader().stored().classes()) {
-            Class<?> type = ResolvedClass.of(each).serializer(types).type();
+        for (StoredClass each : graph.stored().classes()) {
+            Class<?> type = ResolvedClass.of(each).serializer(graph.types()).type();
             FieldMapping mapping = ResolvedClass.of(each).mapping();
             if (mapping != null) {
                 changed.put(type, mapping);

@@ -5,7 +5,6 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.encoding.ValueCopier;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -110,7 +109,7 @@ public final class ConstantSerializer extends Serializer {
                     && Serializers.of(type) instanceof SaveableSerializer saveable
                     && !saveable.isDurableClass()
                     && saveable.descriptor().isFixed()
-                    && !ValueCopier.hasEquals(type)
+                    && !Serializers.hasEquals(type)
                     && of(type).ofOtherClasses.add(each)
                     && !DeclaredConstants.declares(types, each)) {
                 of(type).unread.add(each);

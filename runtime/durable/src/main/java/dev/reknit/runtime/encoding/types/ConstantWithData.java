@@ -2,9 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.encoding.ValueCopier;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -52,7 +50,7 @@ final class ConstantWithData extends Serializer {
         String unused = from.takeText();
         Object known = resolved;
         if (known == null) {
-            known = remember(resolve(from.graph().types()));
+            known = remember(resolve(from.graph()));
         }
         if (constants.of(known) != this) {
             from.graph().noteDiffersFromStored();
@@ -66,24 +64,24 @@ final class ConstantWithData extends Serializer {
         return first;
     }
 
-    private Object resolve(StateTypes types) {
+    private Object resolve(ReadContext graph) {
         Field field = constants.find(name);
         Object constant = field == null ? null : ConstantSerializer.value(field);
         if (field != null
                 && constant != null
-                && (constants.of(constant) == this || DeclaredConstants.declares(types, field))) {
+                && (constants.of(constant) == this || DeclaredConstants.declares(graph.types(), field))) {
             return constant;
         }
         if (ConstantSerializer.isOfOtherClass(name)) {
-            return data.read(types, constant);
+            return data.read(graph, constant);
         } else if (constant == null) {
             throw constants.missing(name);
         }
         StateReadException unreadable = null;
         try {
-            Object read = data.read(types, constant);
+            Object read = data.read(graph, constant);
             // Only equals can tell that the former data is another value, and not the same thing with a correction.
-            if (read == constant || (ValueCopier.hasEquals(read.getClass()) && !read.equals(constant))) {
+            if (read == constant || (Serializers.hasEquals(read.getClass()) && !read.equals(constant))) {
                 return read;
             }
         } catch (StateReadException e) {

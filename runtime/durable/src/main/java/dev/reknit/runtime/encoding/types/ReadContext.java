@@ -27,6 +27,12 @@ public interface ReadContext {
     /** Returns the records that are read. */
     StoredGraph stored();
 
+    /** Returns a graph without records that allows the same classes. */
+    ReadContext newGraph();
+
+    /** Creates an object and all that it leads to. */
+    Object read(long number);
+
     // ---- classes
 
     /** Returns the classes that may be instantiated. */

@@ -213,4 +213,13 @@ public final class Serializers {
             default -> null;
         };
     }
+
+    /** Returns whether a class overrides {@code equals}. */
+    public static boolean hasEquals(Class<?> type) {
+        try {
+            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+        } catch (NoSuchMethodException unregistered) {
+            return true; // A native image hides an overriding method that has no metadata.
+        }
+    }
 }
