@@ -3,6 +3,7 @@ package com.acme.everyday;
 import dev.reknit.AfterRecovery;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import dev.reknit.programs.Unpredictable;
 import dev.reknit.runtime.state.Tracked;
@@ -37,7 +38,9 @@ public class Office {
     @Unpredictable
     private final Deque<String> receipts = new ArrayDeque<>();
 
-    private final transient Map<Integer, AtomicLong> visits = new HashMap<>();
+    @Ephemeral
+    private final Map<Integer, AtomicLong> visits = new HashMap<>();
+
     private final transient IntConsumer counter = FieldMapper.counterOf(counts);
     private final transient BiConsumer<Object, String> mapper;
     private final transient Prices prices;
