@@ -117,6 +117,34 @@ class ArchiveTest {
     }
 
     @Test
+    void damagedBlock_stopsThePurgeOfNoOtherPage() throws Exception {
+        try (Folder folder = disk.open()) {
+            Archives.open(folder, store -> {
+                for (int i = 0; i < 60; i++) {
+                    Archives.end(store, "a", "k" + i, RunState.DONE, i, i + 1);
+                    Archives.archiveAll(store);
+                }
+                Checkpoints.compact("default");
+            });
+        }
+        disk.files().forEach((name, bytes) -> {
+            if (name.endsWith(".snapshot")) {
+                bytes[bytes.length / 2] ^= 0x55;
+                disk.put(name, bytes);
+            }
+        });
+        Archives.open(disk.open(), store -> {
+            Archives.end(store, "a", "inHeap", RunState.DONE, 99, 0);
+            store.putAhead(() -> 1000);
+            int purged = store.purge(100);
+            assertThat(purged).isBetween(30, 60);
+            assertThat(store.purge(100)).isZero();
+            assertThat(store.counts().stream().mapToLong(RunStore.Count::runs).sum())
+                    .isEqualTo(61 - purged);
+        });
+    }
+
+    @Test
     void longKeyAndLargeHistory_areArchived() {
         String key = "k".repeat(40_000);
         byte[] large = new byte[1 << 20];

@@ -3,6 +3,7 @@ package dev.reknit.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.plain.Invoice;
+import com.acme.plain.Tally;
 import dev.reknit.Atomic;
 import dev.reknit.Key;
 import dev.reknit.Retry;
@@ -11,19 +12,25 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.workflow.internal.Hooks;
 import dev.reknit.workflow.internal.StoredRecord;
+import java.io.ByteArrayOutputStream;
+import java.io.StringWriter;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -204,6 +211,16 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         }
 
         @Step
+        Line favoriteOf(Cart cart) {
+            return cart.favorite;
+        }
+
+        @Step
+        BitSet noBits() {
+            return new BitSet();
+        }
+
+        @Step
         @SuppressWarnings("unchecked")
         <T> void edit(Object data, Consumer<T> change) {
             change.accept((T) data);
@@ -289,6 +306,66 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
             return line.cents + " " + returned.cents;
         };
         assertThat(start(this::run).await(HOUR)).isEqualTo("80 80");
+    }
+
+    @Test
+    public void returnedArgumentOrPart_isTheSameObject() {
+        List<String> seen = Collections.synchronizedList(new ArrayList<>());
+        script.code = () -> {
+            Cart cart = new Cart();
+            shop.withDiscount(shop.withDiscount(shop.favoriteOf(cart)));
+            seen.add(cart.lines.toString());
+            Workflows.sleep(HOUR);
+            return null;
+        };
+        start(this::run).await(HOUR);
+        assertThat(seen).hasSizeGreaterThan(1).containsOnly("[L-40]");
+    }
+
+    @Test
+    public void returnedBitSetAndOutputsInMemory_areChangedAgain() {
+        script.code = () -> {
+            BitSet bits = shop.noBits();
+            StringWriter text = new StringWriter();
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            shop.<BitSet>edit(bits, each -> each.set(4));
+            shop.<StringWriter>edit(text, each -> each.write("x"));
+            shop.<ByteArrayOutputStream>edit(bytes, each -> each.write(7));
+            Workflows.sleep(HOUR);
+            return bits + " " + text + " " + Arrays.toString(bytes.toByteArray());
+        };
+        assertThat(start(this::run).await(HOUR)).isEqualTo("{4} x [7]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"StringJoiner", "IntSummaryStatistics", "Tally", "iterator", "woven iterator"})
+    public void changeThatCannotBeRestored_blocksTheRun(String kind) {
+        script.code = () -> {
+            switch (kind) {
+                case "StringJoiner" -> shop.<StringJoiner>edit(new StringJoiner(","), each -> each.add("x"));
+                case "IntSummaryStatistics" ->
+                    shop.<IntSummaryStatistics>edit(new IntSummaryStatistics(), each -> each.accept(1));
+                case "Tally" -> shop.<Tally>edit(new Tally(), each -> each.marks.add("x"));
+                case "iterator" -> shop.<Iterator<?>>edit(List.of(1, 2).iterator(), Iterator::next);
+                default -> shop.<Iterator<?>>edit(new Cart().lines.iterator(), Iterator::next);
+            }
+            Workflows.sleep(HOUR);
+            return null;
+        };
+        WorkflowRun run = start(this::run);
+        time.advance(HOUR);
+        assertThat(run.state()).isEqualTo(RunState.BLOCKED);
+        assertThat(run.reason()).contains("cannot be restored. Pass or return data");
+    }
+
+    @Test
+    public void unchangedObjectsThatCannotBeRestored_blockNothing() {
+        script.code = () -> {
+            shop.edit(List.of(new StringJoiner(","), new IntSummaryStatistics(), new Tally()), any -> {});
+            Workflows.sleep(HOUR);
+            return "done";
+        };
+        assertThat(start(this::run).await(HOUR)).isEqualTo("done");
     }
 
     @Test

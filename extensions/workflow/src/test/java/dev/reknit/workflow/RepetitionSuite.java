@@ -173,7 +173,8 @@ public abstract class RepetitionSuite extends VirtualTimeFixture {
         assertThat(run.state()).isEqualTo(RunState.BLOCKED);
         assertThat(events.valuesOf(WorkflowCode.WORKFLOW_BLOCKED).get("fix"))
                 .asString()
-                .contains("PLACE retry script k", "PLACE complete script k");
+                .contains("PLACE retry script k", "PLACE complete script k")
+                .endsWith(" VALUE");
         assertThat(Workflows.runs().inState(RunState.BLOCKED).retry()).isZero();
         run.complete(stepOfBeginRecord(), "paid");
         assertThat(run.await(HOUR)).isEqualTo("paid");

@@ -45,8 +45,8 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
         }
 
         @Step
-        Object echo(Object value) {
-            return value;
+        Object load(List<String> names) {
+            return inOrder(names);
         }
     }
 
@@ -241,7 +241,7 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
         List<String> order = new ArrayList<>(request().approvers());
         Collections.swap(order, 0, 5);
         script.code = () -> {
-            Request copy = (Request) new Steps().echo(inOrder(order));
+            Request copy = (Request) new Steps().load(order);
             return List.of(
                     List.copyOf(copy.approvers()), List.copyOf(copy.limits().keySet()));
         };
@@ -259,7 +259,7 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
         Collections.swap(recorded, 0, 5);
         AtomicInteger release = new AtomicInteger();
         script.code = () -> {
-            Request copy = (Request) new Steps().echo(inOrder(recorded));
+            Request copy = (Request) new Steps().load(recorded);
             for (String each : release.get() == 0 ? Set.copyOf(copy.approvers()) : copy.approvers()) {
                 script.pay(each);
                 Workflows.sleep(HOUR);

@@ -34,6 +34,9 @@ final class RunArchive extends ArchiveReader {
     private static final int MAX_BATCH_RUNS = 100;
     private static final long MAX_BATCH_BYTES = 1 << 20;
 
+    /** How long the purge skips the timers that lead to damage, before it reports them again. */
+    private static final long DAMAGE_MILLIS = 600_000;
+
     private final FolderRunStore store;
     private final String storeName;
 
@@ -48,6 +51,11 @@ final class RunArchive extends ArchiveReader {
 
     volatile boolean isClosed;
     private volatile @Nullable KeyedObjects cells;
+
+    /** Until {@link #skippedUntil}, the purge skips the timers up to this key. */
+    private volatile String lastSkipped = TIMER;
+
+    private volatile long skippedUntil;
 
     RunArchive(FolderRunStore store, String storeName) {
         this.store = store;
@@ -162,10 +170,35 @@ final class RunArchive extends ArchiveReader {
         });
     }
 
-    /** Restores the runs of a page that have expired, for the purge. Returns false if no timer is due. */
+    /**
+     * Restores the runs of a page that have expired, for the purge. Returns false if no timer is due. A damaged page is
+     * reported and skipped, so that the other runs still expire.
+     */
     boolean restoreExpired() {
         long now = store.now();
-        String timer = isUsed ? String.join("", keys(TIMER, 1)) : "";
+        String timer = "";
+        try {
+            timer = String.join("", keys(now < skippedUntil ? lastSkipped : TIMER, 1));
+            return restoreIfDue(timer, now);
+        } catch (RuntimeException failure) {
+            if (!isDamage(failure)) {
+                throw failure;
+            }
+            boolean isSkipping = now < skippedUntil;
+            if (!isSkipping) {
+                skippedUntil = now + DAMAGE_MILLIS;
+                store.environment.publish(WorkflowCode.WORKFLOW_STORE_FAILED.with(storeName, failure), failure);
+            }
+            if (timer.isEmpty()) { // The timers cannot be listed.
+                lastSkipped = isSkipping ? lastSkipped : TIMER;
+                return false;
+            }
+            lastSkipped = timer;
+            return true;
+        }
+    }
+
+    private boolean restoreIfDue(String timer, long now) {
         String number = timer.isEmpty() || timeIn(timer) > now ? "" : get(timer);
         if (number.isEmpty()) {
             return false;

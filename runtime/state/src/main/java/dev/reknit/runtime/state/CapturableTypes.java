@@ -122,6 +122,11 @@ public final class CapturableTypes {
         return Libraries.role(field, type);
     }
 
+    /** Returns whether a field is transient, but its library may write the contents into the serialized form. */
+    public static boolean isSerializedByCode(Field field, Class<?> type) {
+        return Libraries.role(field, type) == FieldRole.INTERNAL;
+    }
+
     /** Returns whether a class belongs to a library, or inherits fields from one. */
     public static boolean hasLibraryState(Class<?> type) {
         return Libraries.hasLibraryState(type);

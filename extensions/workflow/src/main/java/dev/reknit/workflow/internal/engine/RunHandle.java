@@ -243,6 +243,8 @@ public final class RunHandle implements WorkflowRun {
     private Object decodeReply(String name, byte[] reply, Class<?> type, Values values) {
         try {
             return Objects.requireNonNull(type.cast(values.decode(reply, WaitRecords.ID_BYTES)));
+        } catch (Values.Loss renamed) {
+            throw renamed.toPublic("The reply of the run " + key() + " of " + name() + " to " + name);
         } catch (RuntimeException unreadable) {
             throw new WorkflowException(
                     "The run " + key() + " of " + name() + " has replied to " + name + " with a value that is not a "
@@ -415,7 +417,11 @@ public final class RunHandle implements WorkflowRun {
         }
         Values values = version.operation.values;
         if (end.error().isEmpty()) {
-            return new Execution.Outcome(values.decode(end.payload(), 0), null);
+            try {
+                return new Execution.Outcome(values.decode(end.payload(), 0), null);
+            } catch (Values.Loss renamed) {
+                throw renamed.toPublic("The result of the run " + key() + " of " + name());
+            }
         }
         try {
             return new Execution.Outcome(

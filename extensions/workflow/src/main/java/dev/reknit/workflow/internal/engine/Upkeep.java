@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.ArchiveReader;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Count;
 import dev.reknit.workflow.internal.RunStore.SlowStep;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -146,8 +148,8 @@ final class Upkeep {
         if (now < nextPurge && !isUrgent) {
             return hasMore;
         }
-        ofReplaced.values().removeIf(each -> each.releaseIfOrphaned(store));
-        int purgedRuns = ChildRetention.purge(store, BATCH);
+        ofReplaced.values().removeIf(each -> unlessDamaged(() -> each.releaseIfOrphaned(store), false));
+        int purgedRuns = unlessDamaged(() -> ChildRetention.purge(store, BATCH), 0);
         if (purgedRuns > 0) {
             markCountsStale();
         }
@@ -162,6 +164,19 @@ final class Upkeep {
         }
         nextPurge = now + INTERVAL_MILLIS;
         return engine.queues.sweep() || hasMore;
+    }
+
+    /** Reports an archived run that cannot be read, instead of letting it stop the further tasks. */
+    private <T> T unlessDamaged(Supplier<T> task, T otherwise) {
+        try {
+            return task.get();
+        } catch (RuntimeException failure) {
+            if (!ArchiveReader.isDamage(failure)) {
+                throw failure;
+            }
+            engine.report(failure);
+            return otherwise;
+        }
     }
 
     private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> newlyServed) {

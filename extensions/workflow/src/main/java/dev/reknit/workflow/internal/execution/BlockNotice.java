@@ -54,17 +54,22 @@ final class BlockNotice {
         }
         if (call != null && reason.isInDoubt()) {
             return "find out whether the call took effect. If not, run: " + command("retry", name, key) + "; if so, run"
-                    + withResult(call) + command("complete", name, key, call.name());
+                    + completion(call, command("complete", name, key, call.name()));
         }
         return call == null
                 ? retry
                 : retry + "; or do the step's work by other means, and run"
-                        + withResult(call)
-                        + command("complete" + force, name, key, call.name());
+                        + completion(call, command("complete" + force, name, key, call.name()));
     }
 
-    private static String withResult(BlockedStep call) {
-        return call.type().equals(BlockedStep.VOID) ? ": " : " with its result after PLACE: ";
+    /** The value is an option, so it must precede the {@code --} that ends the options. */
+    static String completion(BlockedStep call, String command) {
+        if (call.type().equals(BlockedStep.VOID)) {
+            return ": " + command;
+        }
+        String withValue = command.replaceFirst("^(reknit runs PLACE complete( --force)?) -- ", "$1 VALUE -- ");
+        return " with its result as VALUE, such as --string TEXT: "
+                + (withValue.equals(command) ? command + " VALUE" : withValue);
     }
 
     /**

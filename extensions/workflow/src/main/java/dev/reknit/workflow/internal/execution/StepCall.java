@@ -75,7 +75,7 @@ public final class StepCall implements DurableAttempts {
     /** Whether the step is declared idempotent, and so may be repeated whatever it calls. */
     private final boolean isIdempotent;
 
-    /** The arguments as they were before the step; null if it is only replayed, and has not changed them. */
+    /** The arguments as they were before the step; null if it is only replayed, and has no recorded changes. */
     private @Nullable ArgumentChanges changes;
 
     /** The position of the step in its run. The undo method of step n has the position -n. */
@@ -267,7 +267,9 @@ public final class StepCall implements DurableAttempts {
         String failed = "the changes of " + operation.stepName() + " to its arguments cannot be repeated";
         String problem;
         try {
-            problem = (changes != null ? changes : readArguments()).apply(recorded);
+            ArgumentChanges read = changes != null ? changes : readArguments();
+            changes = read;
+            problem = read.apply(recorded);
         } catch (RuntimeException unreadable) {
             throw execution.blockAsMisfit(failed, unreadable);
         }
@@ -581,7 +583,8 @@ public final class StepCall implements DurableAttempts {
 
     private StoredRecord resultRecord(@Nullable Object value) {
         try {
-            return record(Kind.RESULT, null, operation.values.encode(isUndoCall() ? null : value));
+            return plainRecord(Kind.RESULT, null, operation.values.encode(isUndoCall() ? null : value))
+                    .withChanges(Objects.requireNonNull(changes).encode(value));
         } catch (RuntimeException unsaveable) {
             return plainRecord(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
         }
@@ -589,7 +592,7 @@ public final class StepCall implements DurableAttempts {
 
     private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
         return plainRecord(kind, failure, payload)
-                .withChanges(Objects.requireNonNull(changes).encode());
+                .withChanges(Objects.requireNonNull(changes).encode(/* result= */ null));
     }
 
     /** Creates a record of the current attempt, and puts the fingerprint before its payload. */
@@ -633,8 +636,20 @@ public final class StepCall implements DurableAttempts {
         }
         // The result may have a set or map that changes the order of later calls.
         execution.order.noteReceived(operation.values, record, record.valueOffset());
+        Object argument = value == null ? null : returnedArgument(record);
         execution.continueAfterStep(record, null);
-        return value;
+        return argument != null ? argument : value;
+    }
+
+    /** Returns the argument, or the part of one, that the step has returned. The body gets that instead of a copy. */
+    private @Nullable Object returnedArgument(StoredRecord record) {
+        byte[] recorded = record.changes();
+        try {
+            return recorded.length == 0 ? null : Objects.requireNonNull(changes).returned(recorded);
+        } catch (RuntimeException missing) {
+            throw execution.blockAsMisfit(
+                    operation.stepName() + " has returned an object that its arguments no longer have", missing);
+        }
     }
 
     private @Nullable Object decode(StoredRecord record) {

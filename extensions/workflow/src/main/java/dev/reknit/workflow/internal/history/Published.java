@@ -69,6 +69,8 @@ public final class Published {
             return latest(history)
                     .map(each -> values.decode(each.payload(), Integer.BYTES + textBytes(each)))
                     .map(each -> (T) GuardedMethod.boxed(type).cast(each));
+        } catch (Values.Loss renamed) {
+            throw renamed.toPublic("The value that the run " + run.key() + " of " + run.name() + " has published");
         } catch (RuntimeException unreadable) {
             throw new WorkflowException(
                     "The run " + run.key() + " of " + run.name() + " has published a value that is not a "

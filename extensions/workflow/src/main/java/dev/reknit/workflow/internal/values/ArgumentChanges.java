@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Records the changes that a step makes to its arguments, and repeats them in a replay. They are made in the same
  * objects, so the references of the body stay valid.
  *
- * <p>The encoding is an array of four values:
+ * <p>The encoding is an array of four or five values:
  *
  * <ol>
  *   <li>{@link ArgumentParts#fields}, by which a replay recognizes that a class has only lost fields.
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *       of its last elements are unchanged.
  *   <li>The number in the contents and the label of each object that existed before the step.
  *   <li>The contents, which have the other elements of each cell; or a string, the reason why they cannot be saved.
+ *   <li>The label of the step's result, if that is an argument or a part of one.
  * </ol>
  *
  * <p>A deterministic body has each cell in its former state again. If a cell is missing or differs, the run is blocked,
@@ -49,13 +51,14 @@ public final class ArgumentChanges {
         parts = new ArgumentParts(arguments, values, receivers);
     }
 
-    /** Encodes the changes so far; empty if there are none. */
-    public byte[] encode() {
+    /** Encodes the changes so far, and the place of a result among the arguments; empty if there is neither. */
+    public byte[] encode(@Nullable Object result) {
+        Long returned = labelOfResult(result);
         LongStream.Builder changed = LongStream.builder();
         List<@Nullable Object[]> contents = new ArrayList<>();
         changedCells().forEach(each -> {
             @Nullable Object[] before = each.cell.before();
-            int common = Math.min(before.length, each.now.length);
+            int common = each.cell.hasFixedOrder() ? Math.min(before.length, each.now.length) : 0;
             int first = 0;
             while (first < common && isSame(before[first], each.now[first])) {
                 first++;
@@ -69,7 +72,7 @@ public final class ArgumentChanges {
             changed.add(each.cell.holder().isCaptured() ? 1 : 0).add(first).add(last);
             contents.add(Arrays.copyOfRange(each.now, first, each.now.length - last, Object[].class));
         });
-        if (contents.isEmpty()) {
+        if (contents.isEmpty() && returned == null) {
             return NONE;
         }
         int[] fields = parts.fields.stream().mapToInt(Integer::intValue).toArray();
@@ -83,13 +86,33 @@ public final class ArgumentChanges {
                 }
                 return label != null;
             });
-            return Values.PLAIN.encode(
-                    new Object[] {fields, cells, existing.build().toArray(), encoded});
+            return pack(returned, fields, cells, existing.build().toArray(), encoded);
         } catch (RuntimeException unsaveable) {
             // Only a replay needs the contents, so the run goes on until then.
             long[] some = Arrays.copyOf(cells, Math.min(cells.length, MAX_UNSAVED_CELLS * NUMBERS_PER_CELL));
-            return Values.PLAIN.encode(new Object[] {fields, some, new long[0], Values.problemOfResult(unsaveable)});
+            return pack(returned, fields, some, new long[0], Values.problemOfResult(unsaveable));
         }
+    }
+
+    private static byte[] pack(@Nullable Long returned, Object... values) {
+        return Values.PLAIN.encode(
+                Stream.concat(Stream.of(values), Stream.ofNullable(returned)).toArray());
+    }
+
+    /** Returns null unless a result is data of the arguments that a replay can find. */
+    private @Nullable Long labelOfResult(@Nullable Object result) {
+        Long label = parts.labels.get(result);
+        boolean isData = label != null
+                && parts.cells.stream()
+                        .map(Cell::holder)
+                        .anyMatch(each -> each.object() == result && !each.isCaptured());
+        return isData && Collections.frequency(parts.labels.values(), label) == 1 ? label : null;
+    }
+
+    /** Returns the object of the arguments that a step has returned; null if the result was another one. */
+    public @Nullable Object returned(byte[] recorded) {
+        Object[] stored = Values.PLAIN.decodeArray(recorded, 0);
+        return stored.length > 4 ? existing(new long[] {0, (Long) stored[4]}).get(0) : null;
     }
 
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
@@ -152,6 +175,10 @@ public final class ArgumentChanges {
                 return (cell == null ? "a changed object or field is missing" : describe(cell) + " had another value")
                         + ". Give a renamed field @FormerNames, or mark the class of a service @Ephemeral";
             }
+            if (cell.write() == null) {
+                return describe(cell) + " may have changed, and cannot be restored. Pass or return data instead,"
+                        + " such as a list or a string";
+            }
             if (stored[3] instanceof String problem) {
                 return describe(cell) + " was changed, and cannot be saved: " + problem
                         + ". Return the new value from the step, or mark the class of a service @Ephemeral";
@@ -189,14 +216,14 @@ public final class ArgumentChanges {
         changes.sort((one, other) -> Boolean.compare(one.cell.field() == null, other.cell.field() == null));
         for (Change each : changes) {
             try {
-                each.cell.write().accept(each.now);
+                Objects.requireNonNull(each.cell.write()).accept(each.now);
             } catch (RuntimeException readOnly) {
                 failed.add(each);
             }
         }
         for (Change each : failed) {
             if (readIfOther(each.cell, each.now) != null) {
-                each.cell.write().accept(each.now);
+                Objects.requireNonNull(each.cell.write()).accept(each.now);
             }
         }
     }

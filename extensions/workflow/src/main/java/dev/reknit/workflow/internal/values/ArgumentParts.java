@@ -9,13 +9,17 @@ import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
 import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import java.io.ByteArrayOutputStream;
+import java.io.StringWriter;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -75,7 +79,9 @@ final class ArgumentParts {
      * A field, the contents of a container, or the value of a mutable JDK object.
      *
      * @param field null unless the cell is one
+     * @param write null if a change can only be detected
      * @param hash of the values in {@code before}, without the objects that have cells of their own
+     * @param hasFixedOrder whether {@code before} has the same order in every process
      */
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
     record Cell(
@@ -83,9 +89,10 @@ final class ArgumentParts {
             long label,
             @Nullable Field field,
             Supplier<@Nullable Object[]> read,
-            Consumer<@Nullable Object[]> write,
+            @Nullable Consumer<@Nullable Object[]> write,
             @Nullable Object[] before,
-            Supplier<Long> hash) {}
+            Supplier<Long> hash,
+            boolean hasFixedOrder) {}
 
     ArgumentParts(@Nullable Object[] arguments, Values values, List<Object> receivers) {
         this.values = values;
@@ -127,7 +134,16 @@ final class ArgumentParts {
             return;
         }
         if (hasFields(object, isContainer)) {
+            boolean hasHiddenState = !isContainer && HiddenState.isInSerializedForm(type);
+            Class<?> multimap = hasHiddenState ? Multimaps.interfaceOf(type) : null;
+            if (multimap != null) {
+                examineMultimap(part, multimap);
+                return;
+            }
             examineFields(new Part(object, part.label, part.isCaptured || isCode(type)));
+            if (hasHiddenState) {
+                watch(part, () -> HiddenState.serializedForm(object));
+            }
         }
         if (object instanceof Map<?, ?> map) {
             add(part, null, () -> entries(map), all -> refill((Map<@Nullable Object, @Nullable Object>) map, all));
@@ -151,15 +167,25 @@ final class ArgumentParts {
                     all -> entry.setValue(all[1]));
         } else if (object instanceof Optional<?> optional) {
             reach(optional.orElse(null), Fingerprint.mix(part.label, 0), part.isCaptured);
-        } else if (StateTypes.isPlatform(type)) {
+        } else if (object instanceof StringWriter writer) {
+            reach(writer.getBuffer(), Fingerprint.mix(part.label, 0), part.isCaptured);
+        } else if (type == ByteArrayOutputStream.class) {
+            examineBytes(part, (ByteArrayOutputStream) object);
+        } else if (object instanceof BitSet || StateTypes.isPlatform(type) || isTrackedCursor(object)) {
             examineValue(part);
         }
+    }
+
+    /** Woven code gets Reknit's collections in place of the JDK's, and so their iterators. */
+    private static boolean isTrackedCursor(Object object) {
+        return HiddenState.isCursor(object)
+                && object.getClass().getPackageName().startsWith(TrackedCollection.class.getPackageName());
     }
 
     /** The fields of a library's collection are left out, since its contents are read through its interface. */
     private boolean hasFields(Object object, boolean isContainer) {
         Class<?> type = object.getClass();
-        if (StateTypes.isPlatform(type) || !CapturableTypes.isData(type)) {
+        if (StateTypes.isPlatform(type) || !CapturableTypes.isData(type) || isTrackedCursor(object)) {
             return false;
         }
         if (type.isRecord() || isCode(type) || Serializers.isCollectionSubclass(type)) {
@@ -205,9 +231,19 @@ final class ArgumentParts {
     /** The cell of a primitive array, a date or the like is empty until the object changes, and then has a copy. */
     private void examineValue(Part part) {
         Object object = part.object;
-        var codec = object.getClass().isArray()
-                ? JdkCodecs.array(object.getClass())
-                : Objects.requireNonNull(TypeRules.find(object.getClass())).codec();
+        Supplier<String> text = HiddenState.textOf(object);
+        if (text != null) {
+            watch(part, text);
+            return;
+        }
+        if (HiddenState.isCursor(object)) {
+            cells.add(new Cell(part, part.label, null, () -> one(true), null, NONE, () -> 0L, true));
+            return;
+        }
+        Class<?> type = object instanceof BitSet ? BitSet.class : object.getClass();
+        var codec = type.isArray()
+                ? JdkCodecs.array(type)
+                : Objects.requireNonNull(TypeRules.find(type)).codec();
         Saved<?, ?> saved = codec == null ? null : Saved.read(codec, object, /* isPart= */ false);
         if (codec != null && saved != null) {
             long hash = Fingerprint.of(one(object)).value();
@@ -221,8 +257,44 @@ final class ArgumentParts {
                 }
             };
             Supplier<@Nullable Object[]> read = () -> saved.isUnchanged() ? NONE : one(values.copy(object));
-            cells.add(new Cell(part, part.label, null, read, write, NONE, () -> hash));
+            cells.add(new Cell(part, part.label, null, read, write, NONE, () -> hash, true));
         }
+    }
+
+    private void examineBytes(Part part, ByteArrayOutputStream stream) {
+        byte[] before = stream.toByteArray();
+        Supplier<@Nullable Object[]> read = () -> {
+            byte[] now = stream.toByteArray();
+            return Arrays.equals(now, before) ? NONE : one(now);
+        };
+        Consumer<@Nullable Object[]> write = all -> {
+            stream.reset();
+            stream.writeBytes((byte[]) Objects.requireNonNull(all[0]));
+        };
+        cells.add(new Cell(part, part.label, null, read, write, NONE, () -> (long) Arrays.hashCode(before), true));
+    }
+
+    /** The order of a multimap may depend on its process, so its labels and its hash ignore the order. */
+    private void examineMultimap(Part part, Class<?> api) {
+        Supplier<@Nullable Object[]> read = () -> Multimaps.entries(api, part.object);
+        @Nullable Object[] before = read.get();
+        long sum = 0;
+        for (int i = 0; i < before.length; i += 2) {
+            long place = Fingerprint.mix(hashOfKey(before[i]), hashOfKey(before[i + 1]));
+            sum += place;
+            reach(before[i], Fingerprint.mix(part.label, place), part.isCaptured);
+            reach(before[i + 1], Fingerprint.mix(part.label, place + 1), part.isCaptured);
+        }
+        long hash = sum;
+        Consumer<@Nullable Object[]> write = all -> Multimaps.refill(api, part.object, all);
+        cells.add(new Cell(part, part.label, null, read, write, before, () -> hash, /* hasFixedOrder= */ false));
+    }
+
+    /** Adds a cell that cannot be written, and is empty until a text of its object changes. */
+    private void watch(Part part, Supplier<String> text) {
+        String before = text.get();
+        Supplier<@Nullable Object[]> read = () -> text.get().equals(before) ? NONE : one(true);
+        cells.add(new Cell(part, part.label, null, read, null, NONE, () -> Fingerprint.hashText(before), true));
     }
 
     private void add(
@@ -234,7 +306,7 @@ final class ArgumentParts {
                         .map(each -> labels.containsKey(each) ? null : each)
                         .toArray())
                 .value();
-        cells.add(new Cell(holder, label, field, read, write, before, hash));
+        cells.add(new Cell(holder, label, field, read, write, before, hash, /* hasFixedOrder= */ true));
         boolean isByKey = field == null && TableOrder.isHashed(holder.object);
         int width = holder.object instanceof Map<?, ?> ? 2 : 1;
         for (int i = 0; i < before.length; i++) {

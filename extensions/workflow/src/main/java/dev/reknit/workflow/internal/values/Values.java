@@ -12,6 +12,7 @@ import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.journal.WorkflowHooks;
+import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -243,6 +244,11 @@ public final class Values {
 
         private Loss(String message) {
             super(message);
+        }
+
+        /** Returns the exception for a caller of the API, given the value as the subject of a sentence. */
+        public WorkflowException toPublic(String value) {
+            return new WorkflowException(value + " cannot be read. " + getMessage(), this);
         }
     }
 

@@ -1,0 +1,93 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.runtime.state.CapturableTypes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.CharArrayWriter;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.DoubleSummaryStatistics;
+import java.util.Enumeration;
+import java.util.IntSummaryStatistics;
+import java.util.Iterator;
+import java.util.LongSummaryStatistics;
+import java.util.Spliterator;
+import java.util.StringJoiner;
+import java.util.concurrent.atomic.DoubleAccumulator;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
+
+/** Detects changes to objects whose state cannot be written back, so that a replay blocks instead of losing them. */
+final class HiddenState {
+    private static final ClassValue<Boolean> IS_IN_SERIALIZED_FORM = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !Failures.fields(type, each -> CapturableTypes.isSerializedByCode(each, type))
+                    .isEmpty();
+        }
+    };
+
+    private HiddenState() {}
+
+    /** Returns whether a library's class has contents in transient fields, and serializes them by its own code. */
+    static boolean isInSerializedForm(Class<?> type) {
+        return IS_IN_SERIALIZED_FORM.get(type);
+    }
+
+    /** Returns whether an object of the JDK has a position that cannot be read, so that any step may have moved it. */
+    static boolean isCursor(Object object) {
+        return object instanceof Iterator<?> || object instanceof Enumeration<?> || object instanceof Spliterator<?>;
+    }
+
+    /** Returns a reader of a text that changes with an object of the JDK; null if there is no such text. */
+    static @Nullable Supplier<String> textOf(Object object) {
+        if (object instanceof Checksum checksum) {
+            return () -> Long.toString(checksum.getValue());
+        } else if (object instanceof ByteArrayInputStream bytes) {
+            return () -> Integer.toString(bytes.available());
+        } else if (object instanceof IntSummaryStatistics statistics) {
+            return () -> Long.toString(statistics.getCount());
+        } else if (object instanceof LongSummaryStatistics statistics) {
+            return () -> Long.toString(statistics.getCount());
+        } else if (object instanceof DoubleSummaryStatistics statistics) {
+            return () -> Long.toString(statistics.getCount());
+        }
+        boolean printsState = object instanceof StringJoiner
+                || object instanceof CharArrayWriter
+                || object instanceof Matcher
+                || object instanceof LongAccumulator
+                || object instanceof DoubleAccumulator;
+        return printsState ? object::toString : null;
+    }
+
+    /** Returns the serialized form of an object, with a hash in place of each part that is not serializable. */
+    static String serializedForm(Object object) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new HashingStream(bytes)) {
+            out.writeObject(object);
+        } catch (IOException unwritable) {
+            throw new UncheckedIOException(unwritable);
+        }
+        return bytes.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    private static final class HashingStream extends ObjectOutputStream {
+        HashingStream(ByteArrayOutputStream to) throws IOException {
+            super(to);
+            enableReplaceObject(true);
+        }
+
+        @Override
+        protected Object replaceObject(Object part) {
+            return part instanceof Serializable
+                    ? part
+                    : Long.valueOf(Fingerprint.of(new Object[] {part}).value());
+        }
+    }
+}
