@@ -349,7 +349,12 @@ public final class TestMember implements AutoCloseable {
             Files.createDirectories(some.resolve(folder));
             try (Stream<Path> files = Files.list(classes.resolve(folder))) {
                 for (Path each : files.toList()) {
-                    Files.copy(each, some.resolve(folder).resolve(each.getFileName()));
+                    Path copy = some.resolve(folder).resolve(each.getFileName());
+                    if (Boolean.getBoolean(ReleasedClasses.PROPERTY)) {
+                        ReleasedClasses.copy(each, copy);
+                    } else {
+                        Files.copy(each, copy);
+                    }
                 }
             }
             new Plugin.Engine.Default()
