@@ -97,6 +97,8 @@ class RespeltKeysTest {
         List<String> all = new ArrayList<>(List.of(
                 right,
                 key,
+                "reknit." + property,
+                variable("reknit." + property),
                 key.replace('.', '/'),
                 key.replace('.', '_'),
                 key.replace('.', '-'),
@@ -133,6 +135,8 @@ class RespeltKeysTest {
         "PROPERTY, default, reknit.seed=1 reknit.agent.state=on reknit.stress=1 reknit.locks.type=folder",
         "VARIABLE, default, REKNIT_STORE_SERVICE_HOST=a REKNIT_STORE_PORT=b REKNIT_JAVA=c STORE_URL=d",
         "VARIABLE, default, REKNIT_STORE_DEFAULT_ENCRYPTION=env:REKNIT_STORE_DEFAULT_KEYS REKNIT_STORE_DEFAULT_KEYS=a",
+        "PROPERTY, default, reknit.slow=true reknit.cluster.release=a reknit.test.folder=b",
+        "VARIABLE, alpha, REKNIT_STORE_CHARLIE_BACKUP_ON_SHUTDOWN=on",
         "VARIABLE, orders, REKNIT_STORE_ORDERS_FOLDER=a REKNIT_STORE_ORDERS_EU_FOLDER=b"
     })
     void settingsOfOthers_areAccepted(Source source, String store, String settings) throws IOException {
@@ -143,6 +147,19 @@ class RespeltKeysTest {
         Configuration configuration = configuration(source, values);
 
         assertThatCode(() -> check(configuration, store)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void variableWithoutAStore_isRefused_unlessASettingHasItsValue() throws IOException {
+        Map<String, String> unnamed = Map.of("REKNIT_STORE_BACKUP_TO", "copies");
+        assertThatThrownBy(() -> check(configuration(Source.VARIABLE, unnamed), "default"))
+                .hasMessageContaining("REKNIT_STORE_DEFAULT_");
+        Map<String, String> variables = Map.of("REKNIT_FOLDER", "data");
+        assertThatThrownBy(() -> check(configuration(Source.VARIABLE, variables), "default"))
+                .hasMessageContaining("Write REKNIT_STORE_DEFAULT_FOLDER");
+
+        Files.writeString(folder.resolve("reknit.properties"), PREFIX + "folder = data");
+        check(configuration(Source.VARIABLE, variables), "default");
     }
 
     @Test

@@ -24,19 +24,25 @@ public final class Predecessor {
      *
      * @param location the absolute path of a folder, which need not exist, or the place of a store in a database
      * @param isPerHost whether the backups from other hosts are those of other stores
+     * @throws IOException also if there is none but a manifest is damaged or lost, since its store is then unknown
      */
     public static @Nullable Backup newestBackup(
             Folder repository, @Nullable KeyProvider keys, String location, boolean isPerHost) throws IOException {
         String path = recorded(location);
         List<String> ownHost = List.of("", SharedFiles.thisHost()); // Backups of early releases name no host.
-        return new Catalog(repository, keys)
-                .regular()
+        Catalog catalog = new Catalog(repository, keys);
+        Backup newest = catalog.regular()
                 .filter(each -> !isPerHost || ownHost.contains(each.origin().host()))
                 .flatMap(Manifest::stores)
                 .filter(each -> wasAt(each, path))
                 .map(Manifest.StorePart::backup)
                 .reduce((one, later) -> later)
                 .orElse(null);
+        if (newest == null && !catalog.damaged().isEmpty()) {
+            throw new IOException("the backups " + catalog.damaged().keySet()
+                    + " are damaged; if no store needs them, delete them with reknit forget");
+        }
+        return newest;
     }
 
     /** Returns a location as {@link Sources#location} will record it once the store exists. */

@@ -190,7 +190,8 @@ public final class BackupSchedule {
         } catch (IOException | StoreException unreadable) {
             throw new StoreException(
                     refusal + target + " may have backups of a former store there, and cannot be read: "
-                            + unreadable.getMessage() + ". Make it readable, or correct " + prefix + TO,
+                            + unreadable.getMessage() + ". Mount the store's volume, make the repository readable,"
+                            + " or correct " + prefix + TO,
                     unreadable);
         }
         if (last != null) {

@@ -40,6 +40,8 @@ public final class StorageKeys {
             "workflows.concurrency",
             "workflows.execute");
 
+    private static final String ROOT = "reknit";
+
     /** The length below which two names of stores that differ in one letter are taken as different names. */
     private static final int SHORT_NAME = 4;
 
@@ -60,6 +62,9 @@ public final class StorageKeys {
     /** The environment variables that a setting names by {@code env:}. */
     private final Set<String> referenced = new HashSet<>();
 
+    /** The values of all settings. A variable with one of them may only be passed on by a script. */
+    private final Set<String> values = new HashSet<>();
+
     /**
      * Prepares the check of one component.
      *
@@ -78,7 +83,10 @@ public final class StorageKeys {
                     found.add(id(setting));
                 }
             }
-            source.settings().forEach(each -> noteReference(each.value()));
+            for (Setting each : source.settings()) {
+                noteReference(each.value());
+                values.add(each.value());
+            }
         }
     }
 
@@ -121,7 +129,9 @@ public final class StorageKeys {
             }
         }
         for (String each : inputs.environment().keySet()) {
-            if (!referenced.contains(each)) {
+            String value = inputs.environment().get(each);
+            boolean isPassedOn = lacksStore(each) && values.contains(value);
+            if (!referenced.contains(each) && !isPassedOn) {
                 ofProcess.add(new Setting(each, "", Setting.VARIABLE + each));
             }
         }
@@ -137,13 +147,14 @@ public final class StorageKeys {
     private @Nullable String describe(Setting setting, Source source, boolean isForReknit, boolean hasFramework) {
         String key = setting.key();
         boolean isNoKey = isForReknit && !SourceProbe.mayBeKey(key);
-        if (found.contains(id(setting)) || !(isNoKey || resembles(key, section))) {
+        boolean lacksStore = !isForReknit && !hasFramework && lacksStore(key);
+        if (found.contains(id(setting)) || !(isNoKey || lacksStore || resembles(key, section))) {
             return null;
         }
         String meant = "";
         int distance = Integer.MAX_VALUE;
         for (String each : properties) {
-            int next = Spelling.distance(letters(key), letters(prefix + each));
+            int next = Spelling.distance(letters(key), letters((lacksStore ? ROOT : prefix) + each));
             if (next < distance) {
                 meant = each;
                 distance = next;
@@ -159,9 +170,7 @@ public final class StorageKeys {
         } else if (isForReknit) {
             isMistake = hasPrefix || !hasOwnType(key);
         } else {
-            isMistake = distance <= NEAR
-                    || (hasPrefix && isOfStore)
-                    || properties.stream().anyMatch(each -> letters(key).endsWith(letters(each)));
+            isMistake = distance <= NEAR || (hasPrefix && isOfStore) || endsWithProperty(setting);
         }
         if (!isMistake) {
             return null;
@@ -177,6 +186,24 @@ public final class StorageKeys {
         return key + " (" + (isVariable(setting) ? "environment variable" : setting.origin())
                 + ") is not one of its settings. " + remedy
                 + (other == null ? "" : ". If " + other + " is another store, set the type of both in the same place");
+    }
+
+    /** Returns whether a key is a property of a store without {@code store.<name>}, as {@code reknit.folder} is. */
+    private boolean lacksStore(String key) {
+        return isOfStore && key.regionMatches(true, 0, ROOT, 0, ROOT.length()) && isProperty(ROOT, key);
+    }
+
+    /** A key with the name of another store does not count, since that store rejects the key itself. */
+    private boolean endsWithProperty(Setting setting) {
+        String key = setting.key();
+        return isOfStore && key.startsWith(form(setting, Key.STORE))
+                ? isProperty(Key.STORE, key)
+                : properties.stream().anyMatch(each -> letters(key).endsWith(letters(each)));
+    }
+
+    /** Returns whether a key consists of a start and a property, apart from case and separators. */
+    private boolean isProperty(String start, String key) {
+        return properties.stream().anyMatch(each -> letters(key).equals(letters(start + each)));
     }
 
     private boolean isReadByFramework(Setting setting, int distance) {

@@ -173,6 +173,9 @@ public final class Values {
      * @throws SettingException if the text is not a duration
      */
     public static Duration duration(Setting setting) {
+        if (setting.value().strip().matches("[+]?[0-9.]*[1-9][0-9.]*")) {
+            throw new SettingException(setting, "has no unit; allowed: a duration such as 500ms, 60s or 1h");
+        }
         try {
             return Duration.ofNanos(Durations.parse(setting.value(), ChronoUnit.NANOS, setting.key()));
         } catch (IllegalArgumentException malformed) {

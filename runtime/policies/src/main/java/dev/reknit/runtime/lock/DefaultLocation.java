@@ -2,6 +2,7 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.SetupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,9 +83,16 @@ final class DefaultLocation {
                 return shared;
             }
         }
-        throw new RefusedCallException("@Locked and @LeaderOnly need a lock store that all instances share. Set"
+        throw refusal("@Locked and @LeaderOnly need a lock store that all instances share. Set"
                 + " reknit.locks.type = jdbc for several machines or containers, or reknit.locks.type = folder for"
                 + " the processes of one machine");
+    }
+
+    /** Returns a refusal whose cause marks it as a failed set-up, so that no policy handles it. */
+    private static RefusedCallException refusal(String message) {
+        RefusedCallException refusal = new RefusedCallException(message);
+        refusal.initCause(new SetupException(message, null));
+        return refusal;
     }
 
     /** Returns the store for the type {@code folder}. It is not in the temporary folder, which cleaners empty. */
@@ -92,7 +100,7 @@ final class DefaultLocation {
         Path home = Path.of(System.getProperty("user.home", ""));
         FolderLeaseStore inHome = new FolderLeaseStore(home.resolve(".reknit").resolve("locks" + machineSuffix()));
         if (!home.isAbsolute() || !Files.isDirectory(home) || !inHome.isUsable()) {
-            throw new RefusedCallException("The locks cannot be kept in the home folder " + home
+            throw refusal("The locks cannot be kept in the home folder " + home
                     + ", which is missing or read-only. Set reknit.locks.folder to a folder that all processes share");
         }
         return inHome;

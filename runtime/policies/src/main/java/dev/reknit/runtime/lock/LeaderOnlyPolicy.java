@@ -13,6 +13,7 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.time.Nanos;
 import java.util.concurrent.CompletionStage;
@@ -63,8 +64,10 @@ final class LeaderOnlyPolicy implements Policy {
             return LeaseRegistry.of(environment)
                     .leadership(leader.value(), method.site().owner().getClassLoader())
                     .acquire(minHoldNanos);
-        } catch (RefusedCallException | IllegalArgumentException misconfigured) {
-            throw misconfigured;
+        } catch (RefusedCallException noLockStore) {
+            throw noLockStore;
+        } catch (IllegalArgumentException misconfigured) {
+            throw new SetupException("" + misconfigured.getMessage(), misconfigured);
         } catch (RuntimeException unusable) {
             environment.publish(new LeaseEvent.Troubled(
                     "leader " + leader.value(),

@@ -15,6 +15,7 @@ import dev.reknit.runtime.ReactiveResult;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.internal.KeyedLockNames;
+import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.metrics.LockMeters;
 import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.scope.Keys;
@@ -149,6 +150,8 @@ final class LockedPolicy implements Policy {
                     .lock(lockName, method.site().owner().getClassLoader());
         } catch (RefusedCallException noLockStore) {
             throw noLockStore;
+        } catch (IllegalArgumentException misconfigured) {
+            throw unusable(new SetupException("" + misconfigured.getMessage(), misconfigured));
         } catch (RuntimeException e) {
             throw unusable(e);
         }

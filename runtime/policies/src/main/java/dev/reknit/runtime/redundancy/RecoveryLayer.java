@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.FailedOver;
@@ -46,7 +47,7 @@ final class RecoveryLayer implements Layer {
             return PASS;
         }
         run.fail(attempt.failure());
-        if (!block.causesFailover(attempt, run) || attempt.failure() instanceof SetupException) {
+        if (!block.causesFailover(attempt, run) || FailureMatcher.isCausedBy(attempt.failure(), SetupException.class)) {
             countEnd(/* success= */ false);
             endWith(attempt);
             return PASS;

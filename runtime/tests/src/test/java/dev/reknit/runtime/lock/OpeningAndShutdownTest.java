@@ -4,10 +4,14 @@ import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Fallback;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
+import dev.reknit.RefusedCallException;
+import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -21,6 +25,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +102,35 @@ class OpeningAndShutdownTest {
         Guard job = Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "a"));
 
         assertThatThrownBy(() -> job.run(() -> {})).hasMessageContaining("Write reknit.locks.folder");
+    }
+
+    @Test
+    void misspeltLockSetting_isNotHiddenByAFallback() {
+        Reknit.configuration().set("reknit.locks.foldr", folder.toString());
+        Guard locked = Guard.of("send", fallback(), policy(Locked.class).with(Locked::value, "a"));
+        Guard job = Guard.of("clean", fallback(), policy(LeaderOnly.class).with(LeaderOnly::value, "a"));
+
+        assertThatThrownBy(() -> locked.call(() -> "sent")).hasMessageContaining("Write reknit.locks.folder");
+        assertThatThrownBy(() -> job.call(() -> "cleaned")).hasMessageContaining("Write reknit.locks.folder");
+    }
+
+    /** The environment of a test always has locks, so the body itself asks for the default location. */
+    @Test
+    void missingLockStore_isNeitherRetriedNorHiddenByAFallback(Environment environment) {
+        DefaultLocation location = new DefaultLocation(environment);
+        AtomicInteger attempts = new AtomicInteger();
+        Guard guard = Guard.of("send", fallback(), policy(Retry.class));
+        Guard.Body<String, RuntimeException> body = () -> {
+            attempts.incrementAndGet();
+            return "locked in " + location.open(Map.of(), Map.of(), null);
+        };
+
+        assertThatThrownBy(() -> guard.call(body)).isInstanceOf(RefusedCallException.class);
+        assertThat(attempts).hasValue(1);
+    }
+
+    private static PolicySettings<Fallback> fallback() {
+        return policy(Fallback.class).answer(Fallback::fallbackMethod, failure -> "other");
     }
 
     @Test

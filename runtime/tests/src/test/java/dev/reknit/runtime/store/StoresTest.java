@@ -229,6 +229,7 @@ class StoresTest {
         "backup.every=1h, without reknit.store.a.backup.to",
         "ship.maxLoss=0s, without reknit.store.a.ship.to",
         "backup.to=nowhere backup.every=hourly, backup.every",
+        "backup.to=nowhere backup.every=60, has no unit",
         "backup.to=nowhere backup.keep=7, backup.keep",
         "ship.to=nowhere ship.every=0s, ship.every",
         "cacheIdle=long, cacheIdle"
@@ -242,6 +243,20 @@ class StoresTest {
 
         assertThatThrownBy(() -> stores.named("a")).hasMessageContaining(cause);
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({".backup, ''", ".backup, damaged", ".backup.done, ''"})
+    void newStore_isNotCreatedBesideADamagedBackup(String suffix, String content) throws IOException {
+        Path repository = Files.createDirectory(temporary.resolve("copies"));
+        Path manifest = Files.writeString(repository.resolve("00000000000000000001" + suffix), content);
+        configure("a.folder", temporary.resolve("a").toString(), "a.backup.to", repository.toString());
+
+        assertThatThrownBy(() -> stores.named("a")).hasMessageContainingAll("former store", "[1]", "reknit forget");
+        assertThat(temporary.resolve("a")).doesNotExist();
+
+        Files.delete(manifest);
+        assertThat(append(stores.named("a"))).isPositive();
     }
 
     @Test
