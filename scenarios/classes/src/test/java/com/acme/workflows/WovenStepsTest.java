@@ -65,7 +65,7 @@ class WovenStepsTest {
                 .contains(
                         "Order.place(String,boolean): @Workflow: not possible in a loaded class",
                         "Order.secret(UUID): @Step: not possible in a loaded class",
-                        "Post.recall(String, boolean): @Step: not possible in a loaded class");
+                        "Post.recall(String,boolean): @Step: not possible in a loaded class");
     }
 
     private void isRefusedByTheAspect() {

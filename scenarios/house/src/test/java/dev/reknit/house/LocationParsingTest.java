@@ -22,6 +22,7 @@ class LocationParsingTest {
             ReportCommand Path.of RuleFile.NAME
             RuleFiles new File RuleFile.NAME
             SourceProbe Path.of FILE
+            StoreChecks Path.of FolderStoreProvider.defaultFolder
             StoreSettings Path.of otherwise
             # Supplied by the JVM or by Maven.
             AbstractWeaveMojo Path.of each
@@ -44,6 +45,7 @@ class LocationParsingTest {
             BackupRepository Path.of folder.toString
             FolderStoreProvider new File new
             Machine new FileInputStream file
+            Predecessor Path.of location
             S3Site URI.create endpoint
             SiteAddress new URI text
             # Stored data, and names inside a backup or database.
