@@ -63,6 +63,7 @@ class PostgresBackupTest {
             assertThat(deposit(2)).containsExactly(7L, 7L);
             stores.close();
 
+            environment.configuration().set("reknit.store.default.backup.to", "");
             environment.configuration().set("reknit.store.default.shared", "on");
             environment.configuration().set("reknit.store.default.name", "carts");
             deposit(3);
