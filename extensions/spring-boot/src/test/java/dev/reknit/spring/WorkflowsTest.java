@@ -127,7 +127,7 @@ class WorkflowsTest {
         @Autowired
         private ObjectProvider<Teller> proxy;
 
-        @Workflow(name = "pay", failOn = IllegalStateException.class)
+        @Workflow(name = "pay", failOn = RuntimeException.class)
         void pay(@Key String way, Ending ending) {
             Teller teller = way.contains("proxy") ? proxy.getObject() : this;
             throw new IllegalStateException(way.contains("atomic") ? teller.debitOnce(ending) : teller.debit(ending));

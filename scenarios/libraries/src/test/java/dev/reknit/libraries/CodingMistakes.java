@@ -512,7 +512,7 @@ final class CodingMistakes {
                     of(
                             "ListView",
                             plain(
-                                    "transient final List<Integer> all = new Vector<>(); final List<Integer> view = Collections.unmodifiableList(all); Object show() { return view.size(); } @Checkpointed void fail() { all.add(view.size()); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),
+                                    "@Ephemeral final List<Integer> all = new Vector<>(); final List<Integer> view = Collections.unmodifiableList(all); Object show() { return view.size(); } @Checkpointed void fail() { all.add(view.size()); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),
                             "StateRestoreException|keep that collection in a field as well",
                             "0",
                             plain(
@@ -520,7 +520,7 @@ final class CodingMistakes {
                     of(
                             "MapView",
                             plain(
-                                    "transient final Map<Integer, Integer> all = new Hashtable<>(); final Map<Integer, Integer> view = Collections.unmodifiableMap(all); Object show() { return view.size(); } @Checkpointed void fail() { all.put(view.size(), 0); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),
+                                    "@Ephemeral final Map<Integer, Integer> all = new Hashtable<>(); final Map<Integer, Integer> view = Collections.unmodifiableMap(all); Object show() { return view.size(); } @Checkpointed void fail() { all.put(view.size(), 0); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),
                             "StateRestoreException|keep that map in a field as well",
                             "0",
                             plain(

@@ -123,7 +123,6 @@ class ReferenceTest {
             characters in a lock key              | runtime.scope.Keys.MAX_LENGTH
             bytes in a journal segment            | runtime.store.LogSettings.LARGEST_SEGMENT
             bytes in an encryption key            | runtime.store.StoreEncryption.LONGEST_ID
-            mutable elements of a final           | runtime.encoding.read.FixedParts.MAX_OF_SET
             bytes in a replicated call            | cluster.internal.raft.RatisSettings.MAX_BYTES
             names in a quorum                     | runtime.quorum.Acceptor.MAX_NAMES
             characters in a quorum value          | runtime.quorum.Quorum.LONGEST_VALUE
