@@ -34,6 +34,8 @@ class SpringProxiesTest {
         public void start(ClassLoader generated) {
             context = new SpringApplicationBuilder(new DefaultResourceLoader(generated), Application.class)
                     .bannerMode(Banner.Mode.OFF)
+                    // Each experiment has an environment of its own, whose calls cannot join the pool of the context.
+                    .properties("reknit.jdbc.atomic=false")
                     .run();
             database = context.getBean(JdbcTemplate.class);
             database.execute("create table attempts (method varchar(10))");

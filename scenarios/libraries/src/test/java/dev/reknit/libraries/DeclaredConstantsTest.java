@@ -25,7 +25,7 @@ class DeclaredConstantsTest {
             "reknit/constants = com.acme.Roles",
             "reknit/constants = com.acme.Patron.IS_RARE");
 
-    /** Each argument puts a key, or with a minus removes it. A final field holds the constant that is also a key. */
+    /** Each argument puts a key, or with a minus removes it. A final field holds a key, and keeps its stored copy. */
     private static final String RATES = """
             @Checkpointed public class Rates {
                 record Zone(String name) {}
@@ -129,8 +129,8 @@ class DeclaredConstantsTest {
 
         program.build(RATES, List.of("reknit/constants = com.acme.Rates$Known"));
         assertThat(program.run(true, "-STANDARD", "HOME")).isEqualTo("[false] [1] 1");
-        assertThat(program.run(true, "swap", "home")).isEqualTo("[false] [2] 0");
-        assertThat(program.run(true)).isEqualTo("[true] [3] 0");
+        assertThat(program.run(true, "swap", "home")).isEqualTo("[false] [2] 1");
+        assertThat(program.run(true)).isEqualTo("[true] [3] 1");
     }
 
     @Test

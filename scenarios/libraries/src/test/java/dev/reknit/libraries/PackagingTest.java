@@ -196,7 +196,7 @@ class PackagingTest {
         }
         assertThat(recovered.get(0)).isEqualTo(variant.setting == Setting.NONE ? "110100100" : "100100100");
         if (variant.setting == Setting.STATE) {
-            assertThat(live.get(0)).isEqualTo("122122122");
+            assertThat(live.get(0)).isEqualTo("112112112");
         }
         boolean isByPackage = variant.setting == Setting.DEFAULT
                 && Set.of(Packaging.TWO_JARS, Packaging.BOOT_JAR).contains(variant.packaging);
@@ -230,7 +230,7 @@ class PackagingTest {
             boolean isRejected = i == 1 && variant.equals(new Variant(Packaging.TWO_MODULES, Setting.DEFAULT));
             domain.add(("package com.acme.domain; public class Part# " + HEADS.get(i / MODIFIERS.size())
                             + (isRejected ? "@Ephemeral " : "") + MODIFIERS.get(i % MODIFIERS.size())
-                            + " private int value#; public void bump() { value#++; } public int get() { return value#; } }")
+                            + " private int value#; private int other; public void bump() { value#++; } public int get() { return value#; } }")
                     .replace("#", "" + i));
         }
         String shop = SHOP.replace("FIELDS", forEachPart("private Part# part# = new Part#();"))
