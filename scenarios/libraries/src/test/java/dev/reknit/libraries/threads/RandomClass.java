@@ -229,7 +229,9 @@ final class RandomClass {
         String modifiers =
                 pick("@Ephemeral private final", "private static", isDurable ? "@Ephemeral private" : "private final");
         members.add(modifiers + " " + type + " " + field + ";");
-        initializers.add(field + " = " + value + ";");
+        // The build rejects a visible alias in a durable class, since it would not outlast a recovery. None happens.
+        String assignment = isDurable ? "{ %1$s alias = %3$s; %2$s = alias; }" : "%2$s = %3$s;";
+        initializers.add(assignment.formatted(type, field, value));
         return field;
     }
 
