@@ -1,6 +1,7 @@
 package dev.reknit.libraries.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
@@ -80,28 +81,11 @@ class ChangedKeysTest {
     }
 
     @Test
-    void counterLinkedAfterALongWalk_keepsTheWritesOfAnotherThread() throws Exception {
-        assertThat(application.run(Setup.PLUGIN, "com.acme.LateLink", "link"))
-                .containsExactly(
-                        "other's visit, 30: 1 30",
-                        "other's visit, 200: 1 200",
-                        "other's branch, 30: 0 31",
-                        "other's branch, 200: 0 201",
-                        "own visit, 30: 0 30",
-                        "own visit, 200: 0 200");
-    }
-
-    @Test
-    void walkOverLinkedObjects_hasOneResultAtEverySize() throws Exception {
-        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "walks", "-ea"))
-                .containsExactly(
-                        "own sales: [0 sales, 0 visits]",
-                        "nested: [0 sales, 0 visits]",
-                        "own sales and visit: [0 sales, 0 visits]",
-                        "unread partner: [0 sales, 0 visits]",
-                        "partner with a counter: [0 sales, 0 visits]",
-                        "other's visit: [0 sales, 1 visits]",
-                        "other's sale: [1 sales, 0 visits]");
+    void linkedObjectsOfALibraryThatSynchronizes_needADeclaration() {
+        assertThatThrownBy(() -> application.run(Setup.PLUGIN, "com.acme.LateLink", "link"))
+                .hasMessageContaining("LateLink.chain leads to a thread-safe org.library.Chain");
+        assertThatThrownBy(() -> application.run(Setup.PLUGIN, "com.acme.Walks", "walks", "-ea"))
+                .hasMessageContaining("Walks.chain leads to a thread-safe org.library.Chain");
     }
 
     @Test
@@ -115,7 +99,7 @@ class ChangedKeysTest {
                         "tree: 1 {}[s1, s2]0a",
                         "reverted: 0 {}[s2]0a",
                         "long walk: 0 {}[]0a",
-                        "short walk: 0 {}[]1a",
+                        "short walk: 0 {}[]0a", // An unsynchronized object of a library is restored whole.
                         "array behind a view: 0 {}[]0a",
                         "second view: 0 {}[]0a");
     }
