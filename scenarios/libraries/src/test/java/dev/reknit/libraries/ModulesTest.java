@@ -461,7 +461,7 @@ class ModulesTest {
     }
 
     @Test
-    void finalFieldsOfAnUnwovenClass_areReportedIfTheyDifferOrAreUnset() throws Exception {
+    void finalFieldsOfAnUnwovenClass_areReportedOnlyIfTheyAreUnset() throws Exception {
         String order = ORDER.replace(
                 "private boolean paid;", "private boolean paid; private final long drawn = System.nanoTime();");
         String shop = SHOP.replace("@Journaled void add", "final Order first = new Order(9); @Journaled void add");
@@ -471,8 +471,9 @@ class ModulesTest {
                         "private boolean paid;", "private boolean paid; final List<String> tags = new ArrayList<>();"))
                 .module(shop.replace("int id = shop", "Runtime.getRuntime().halt(0); int id = shop"));
 
-        assertThatThrownBy(() -> next.run(MAIN)).hasMessageContaining("Order.drawn");
-        assertThat(next.log()).contains("RECOVERY_FIELDS_UNSET", "fields=tags");
+        next.run(MAIN);
+
+        assertThat(next.log()).contains("RECOVERY_FIELDS_UNSET", "fields=tags").doesNotContain("drawn");
     }
 
     @Test
