@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
@@ -72,7 +73,9 @@ final class ConstantWithData extends Serializer {
                 && (constants.of(constant) == this || DeclaredConstants.declares(graph.types(), field))) {
             return constant;
         }
-        if (ConstantSerializer.isOfOtherClass(name)) {
+        if (constant != null && !(constant instanceof Saveable)) {
+            return constant; // The class is no longer woven, so only the name counts.
+        } else if (ConstantSerializer.isOfOtherClass(name)) {
             return data.read(graph, constant);
         } else if (constant == null) {
             throw constants.missing(name);
