@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.ArchivedRun.Line;
 import dev.reknit.workflow.internal.RunReader.Query;
@@ -12,7 +11,6 @@ import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +36,6 @@ public abstract class ArchiveReader {
     static final String TIMER = "t";
     private static final String RUN = "r";
     private static final int BATCH = 100;
-    private static final int MAX_CAUSES = 16;
 
     /** Begins an escape in a key. It is the character before the surrogates, so escaping preserves the order. */
     private static final char ESCAPE = Character.MIN_SURROGATE - 1;
@@ -50,13 +47,6 @@ public abstract class ArchiveReader {
 
     /** Returns the values of cells in the given order; an empty string for an absent cell. */
     protected abstract Stream<String> values(List<String> keys);
-
-    /** Returns whether a failure stems from a damaged file, so that it recurs until the store is repaired. */
-    public static boolean isDamage(Throwable failure) {
-        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .anyMatch(StoreCorruptException.class::isInstance);
-    }
 
     /** Returns the archived run with a key; null if there is none. */
     public @Nullable ArchivedRun find(String name, String key) {

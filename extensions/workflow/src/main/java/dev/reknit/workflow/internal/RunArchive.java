@@ -181,7 +181,7 @@ final class RunArchive extends ArchiveReader {
             timer = String.join("", keys(now < skippedUntil ? lastSkipped : TIMER, 1));
             return restoreIfDue(timer, now);
         } catch (RuntimeException failure) {
-            if (!isDamage(failure)) {
+            if (!RunStore.isDamage(failure)) {
                 throw failure;
             }
             boolean isSkipping = now < skippedUntil;

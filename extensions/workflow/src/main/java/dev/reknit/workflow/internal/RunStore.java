@@ -1,7 +1,9 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.CommitFailures;
@@ -36,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 public interface RunStore extends AutoCloseable {
     /** Begins the name of the record that starts a child. */
     String CHILD_START = "child ";
+
+    /** Returns whether a failure stems from a damaged file, so that it recurs until the store is repaired. */
+    static boolean isDamage(Throwable failure) {
+        return FailureMatcher.isCausedBy(failure, StoreCorruptException.class);
+    }
 
     /** Returns the store's time in epoch milliseconds, without a round trip. */
     long now();

@@ -119,7 +119,7 @@ class BlockedRunsTest {
         Matcher printed =
                 Pattern.compile("reknit runs PLACE (" + action + " [^;]*)").matcher(advice);
         assertThat(printed.find()).as(advice).isTrue();
-        runs(0, printed.group(1) + (action.equals("complete") ? " --string R-1" : ""));
+        runs(0, printed.group(1).replace("VALUE", "--string R-1"));
         runs(0, "resume");
     }
 

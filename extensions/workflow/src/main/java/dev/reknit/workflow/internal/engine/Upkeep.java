@@ -1,7 +1,6 @@
 package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.ArchiveReader;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Count;
 import dev.reknit.workflow.internal.RunStore.SlowStep;
@@ -171,7 +170,7 @@ final class Upkeep {
         try {
             return task.get();
         } catch (RuntimeException failure) {
-            if (!ArchiveReader.isDamage(failure)) {
+            if (!RunStore.isDamage(failure)) {
                 throw failure;
             }
             engine.report(failure);
