@@ -13,6 +13,15 @@ public final class BulkheadException extends FaultToleranceException {
      * @param message the method, the numbers, and how to fix it
      */
     public BulkheadException(String message) {
-        super("Bulkhead", message, null);
+        this(message, /* writableStackTrace= */ true);
+    }
+
+    /**
+     * Creates the exception, with or without a stack trace.
+     *
+     * @param writableStackTrace false to omit the stack trace, as for most rejections of an overload
+     */
+    public BulkheadException(String message, boolean writableStackTrace) {
+        super("Bulkhead", message, writableStackTrace);
     }
 }

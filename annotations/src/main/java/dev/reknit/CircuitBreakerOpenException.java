@@ -41,11 +41,26 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
             Duration untilHalfOpen,
             @Nullable Throwable lastFailure,
             String description) {
+        this(breaker, state, untilHalfOpen, lastFailure, description, /* writableStackTrace= */ true);
+    }
+
+    /**
+     * Creates the exception, with or without a stack trace.
+     *
+     * @param writableStackTrace false to omit the stack trace, as for most rejections of an overload
+     */
+    public CircuitBreakerOpenException(
+            String breaker,
+            BreakerState state,
+            Duration untilHalfOpen,
+            @Nullable Throwable lastFailure,
+            String description,
+            boolean writableStackTrace) {
         super(
                 "CircuitBreaker",
                 message(breaker, state, untilHalfOpen)
                         + (description.isEmpty() ? "" : "; the last failure was " + description),
-                null);
+                writableStackTrace);
         this.lastFailure = lastFailure;
         this.breaker = breaker;
         this.state = state;

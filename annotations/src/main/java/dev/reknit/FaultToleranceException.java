@@ -24,6 +24,12 @@ public abstract class FaultToleranceException extends RuntimeException {
         this.policy = policy;
     }
 
+    /** Creates a rejection, which has no cause. */
+    FaultToleranceException(String policy, String message, boolean writableStackTrace) {
+        super(message, /* cause= */ null, /* enableSuppression= */ true, writableStackTrace);
+        this.policy = policy;
+    }
+
     /** The simple name of the annotation whose policy threw this, such as {@code Redundant}. */
     public final String policy() {
         return policy;

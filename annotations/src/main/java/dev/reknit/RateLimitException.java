@@ -18,7 +18,16 @@ public final class RateLimitException extends FaultToleranceException implements
      * @param retryAfter the time until the next permit
      */
     public RateLimitException(String message, Duration retryAfter) {
-        super("RateLimit", message, null);
+        this(message, retryAfter, /* writableStackTrace= */ true);
+    }
+
+    /**
+     * Creates the exception, with or without a stack trace.
+     *
+     * @param writableStackTrace false to omit the stack trace, as for most rejections of an overload
+     */
+    public RateLimitException(String message, Duration retryAfter, boolean writableStackTrace) {
+        super("RateLimit", message, writableStackTrace);
         this.retryAfter = retryAfter;
     }
 

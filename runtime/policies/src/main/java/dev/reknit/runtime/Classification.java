@@ -286,12 +286,17 @@ public final class Classification {
 
     /** Returns whether a failure or one of its causes suppresses the failure of a request that may have been sent. */
     private boolean suppressesSentRequest(@Nullable Object self, Throwable failure) {
-        return Causes.of(failure).stream()
-                .flatMap(each -> Arrays.stream(each.getSuppressed()))
-                .filter(each -> each instanceof TimeoutException
+        for (Throwable cause : Causes.of(failure)) {
+            for (Throwable each : cause.getSuppressed()) {
+                boolean isOfRequest = each instanceof TimeoutException
                         || FailureMatcher.isCausedBy(each, IOException.class)
-                        || recognizes(self, each))
-                .anyMatch(each -> !meansNotExecuted(ofCauseChain(self, each)));
+                        || recognizes(self, each);
+                if (isOfRequest && !meansNotExecuted(ofCauseChain(self, each))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Run run = null;
- * Way way = GATE.begin(this);                              // null unless successes are counted
+ * Way way = GATE.begin(this);                              // null unless a success must be seen
  * do {
  *     R result;
  *     try {
@@ -29,10 +29,7 @@ import org.jspecify.annotations.Nullable;
  *         run = GATE.failed(run, null, null, failure, this, new Object[] {name});
  *         continue;
  *     }
- *     if (run == null) {
- *         if (way != null) way.succeeded();
- *         return result;
- *     }
+ *     if (run == null) return result;
  *     run = GATE.returned(run, null, null, result, this, new Object[] {name});
  * } while (!run.isOver());
  * return (R) run.value();
@@ -55,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * A <i>slot</i> is the position of an admission, and its <i>ticket</i> is what {@code enter} returns for {@code leave}.
+ * A method whose annotations need no admission has one <i>optional</i> slot, for settings and meters, which it enters
+ * only if {@link #begin} returns a way.
  * A call that needs a run before its first attempt takes the <i>detour</i>: a {@link Detour} is thrown into the
  * wrapper's catch block, which passes it to {@link #failed}.
  *
@@ -67,8 +66,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gate {
     // Woven code calls these methods, in this order:
-    // - To start: ownWay() or way() if the method has slots. Otherwise begin() in a wrapper, or detour() in a class
-    //   that was woven after loading.
+    // - To start: ownWay() or way(); begin() if the method has only the optional slot; or detour() in a class that was
+    //   woven after loading.
     // - After an attempt of a blocking method: failed() or returned().
     // - After the first attempt of an asynchronous method: staged() or stageFailed().
     // - After a call whose declared result type may hide unfinished work: look().
@@ -135,8 +134,8 @@ public final class Gate {
      * @param lookup the woven class, with its access rights
      * @param name the method's name
      * @param descriptor its descriptor
-     * @param slots how many admissions the woven code calls on the fast path; 0 if the weaver found that no policy
-     *     needs to see a first attempt that succeeds
+     * @param slots how many admissions the woven code calls on the fast path; 0 if it has only the optional
+     *     slot
      */
     public static Gate create(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
         return create(new GuardTarget.Named(lookup, name, descriptor, /* isWrapper= */ slots > 0), slots);
@@ -144,7 +143,7 @@ public final class Gate {
 
     /** Creates the gate of any target; see {@link #create(MethodHandles.Lookup, String, String, int)}. */
     static Gate create(GuardTarget target, int slots) {
-        return FastPaths.register(new Gate(target, slots, /* declaredQuiet= */ slots == 0));
+        return FastPaths.register(new Gate(target, Math.max(slots, 1), /* declaredQuiet= */ slots == 0));
     }
 
     /**
@@ -161,20 +160,12 @@ public final class Gate {
 
     // ---- the start of a call
 
-    /**
-     * Returns whether a way needs a run from the start, counts successes, or tracks non-idempotent calls in first
-     * attempts.
-     */
-    private static boolean mustSeeFirstAttempt(Way found) {
-        return found.detours() || found.counts() || found.firstAttempts() != null;
+    /** Returns whether the woven code can skip the lookup of a way. */
+    private boolean mayBeQuiet() {
+        return declaredQuiet || slots == 0;
     }
 
-    /**
-     * Begins a call of a method without slots. The call stays on the fast path if its success only has to be
-     * reported.
-     *
-     * @return the way to notify when the call has {@linkplain Way#succeeded succeeded}; null if that is not needed
-     */
+    /** Begins a call of a method with the optional slot. Returns its way; null if the call need not enter that slot. */
     public @Nullable Way begin(@Nullable Object self) {
         return quiet ? null : beginWithWay(self);
     }
@@ -192,15 +183,12 @@ public final class Gate {
                 throw Detour.TAKEN;
             }
         }
-        if (known.detours()) {
-            throw Detour.TAKEN;
-        }
-        FirstAttempts firstAttempts = known.firstAttempts();
-        // The call may not be idempotent, and a run must first check it against the enclosing calls.
-        if (firstAttempts != null && !firstAttempts.enter()) {
-            throw Detour.TAKEN;
-        }
-        return firstAttempts != null || known.counts() ? known : null;
+        return known.isQuiet() ? null : known;
+    }
+
+    /** Returns the tickets of a call with the optional slot; null if the call has no way. */
+    public static long @Nullable [] tickets(@Nullable Way callWay, long ticket) {
+        return callWay == null ? null : new long[] {ticket};
     }
 
     /**
@@ -276,7 +264,7 @@ public final class Gate {
     private boolean isWorthCaching(Way found) {
         return way == Way.UNKNOWN
                 || (ownWay == null && found.type == target.site().owner())
-                || (slots == 0 && !quiet && !mustSeeFirstAttempt(found));
+                || (mayBeQuiet() && !quiet && found.isQuiet());
     }
 
     // ---- the ways of each environment, and the bypass
@@ -346,8 +334,8 @@ public final class Gate {
             // The ways were rebuilt during the lookup.
             return;
         }
-        if (slots == 0) {
-            quiet = !mustSeeFirstAttempt(found);
+        if (mayBeQuiet()) {
+            quiet = found.isQuiet();
         }
         if (found.type == null || found.type == target.site().owner()) {
             ownWay = found;
@@ -382,7 +370,7 @@ public final class Gate {
             return null;
         }
         Way found = lookUpWay(self);
-        if (!mustSeeFirstAttempt(found)) {
+        if (found.isQuiet()) {
             return null;
         }
         Run run = beginRun(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null);
@@ -393,8 +381,8 @@ public final class Gate {
      * Handles an attempt of a blocking method that threw, or that a policy rejected.
      *
      * @param run null if this was the first attempt
-     * @param callWay the way of the call; null if it was not looked up yet, or the method has no slots
-     * @param tickets by slot; null in the same cases
+     * @param callWay the way of the call; null if it was not looked up
+     * @param tickets by slot; null if the call has reached no admission
      * @return the run, which is over or needs another attempt
      * @throws Throwable the final failure of the call
      */
@@ -491,7 +479,7 @@ public final class Gate {
             @Nullable Object self,
             @Nullable Object[] arguments,
             @Nullable Attempt body) {
-        if (slots > 0 && callWay == null && failure instanceof SetupException) {
+        if (!mayBeQuiet() && callWay == null && failure instanceof SetupException) {
             return null; // The wrapper has no way because the set-up has failed, so no attempt was made.
         }
         try {

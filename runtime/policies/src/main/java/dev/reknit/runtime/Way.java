@@ -323,19 +323,6 @@ public final class Way {
 
     // ---- calls and accessors
 
-    /**
-     * Records that the first attempt of a call has succeeded. Called by woven code without slots; otherwise the
-     * outermost admission records it.
-     */
-    public void succeeded() {
-        if (successes != null) {
-            successes.increment();
-        }
-        if (firstAttempts != null) {
-            firstAttempts.leave();
-        }
-    }
-
     /** Counts a finished call. */
     void ended(boolean returned, boolean fallback) {
         if (invocations != null) {

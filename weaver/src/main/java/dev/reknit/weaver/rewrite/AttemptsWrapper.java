@@ -48,6 +48,9 @@ final class AttemptsWrapper {
     /** The local variable that holds the resolved policy chain. */
     private final int way;
 
+    /** Whether the only slot is entered just if the gate returns a policy chain, since no annotation needs it. */
+    private final boolean isSlotOptional;
+
     /** Whether the admissions receive the result when they are left, because it may be classified as a failure. */
     private final boolean passesResult;
 
@@ -55,7 +58,8 @@ final class AttemptsWrapper {
     private final List<Object> chainAndTickets = new ArrayList<>();
 
     private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
-        int slots = method.slots();
+        this.isSlotOptional = method.hasNoAdmissions();
+        int slots = isSlotOptional ? 1 : method.slots();
         this.passesResult = method.classifiesResults();
         this.emit = emit;
         this.code = emit.code();
@@ -69,7 +73,7 @@ final class AttemptsWrapper {
             chainAndTickets.add(Opcodes.LONG);
         }
         Type[] parameters = method.method().parameters();
-        for (int i = 0; i < parameters.length && slots > 0; i++) {
+        for (int i = 0; i < parameters.length && !isSlotOptional; i++) {
             if (BUFFER.matcher(parameters[i].getDescriptor()).matches()) {
                 positions.put(i, emit.local(2));
                 chainAndTickets.add(Opcodes.LONG);
@@ -217,15 +221,28 @@ final class AttemptsWrapper {
 
     /** Generates the start of a call: enters each admission and stores its ticket. */
     private void enterAdmissions(List<Object> locals) {
-        if (tickets.length == 0) {
-            gate.load(code, owner);
-            emit.loadSelf();
-            emit.callRuntime(Names.GATE, "begin", "(Ljava/lang/Object;)L" + Names.WAY + ";");
+        if (!isSlotOptional) {
+            findWay(locals);
             code.visitVarInsn(Opcodes.ASTORE, way);
+            enterSlots();
             return;
         }
-        findWay(locals);
+        Label skipped = new Label();
+        loadWay("begin");
         code.visitVarInsn(Opcodes.ASTORE, way);
+        jumpWithoutWay(skipped);
+        enterSlots();
+        code.visitLabel(skipped);
+        emit.frame(locals);
+        code.visitInsn(Opcodes.NOP); // Another frame may follow, and each needs an instruction of its own.
+    }
+
+    private void jumpWithoutWay(Label target) {
+        code.visitVarInsn(Opcodes.ALOAD, way);
+        code.visitJumpInsn(Opcodes.IFNULL, target);
+    }
+
+    private void enterSlots() {
         for (int slot = 0; slot < tickets.length; slot++) {
             loadAdmission(slot);
             emit.loadSelf();
@@ -273,12 +290,11 @@ final class AttemptsWrapper {
 
     /** Leaves the admissions, innermost first. Jumps to {@code slowPath} if a policy needs the slow path. */
     private void leaveAdmissions(List<Object> locals, int result, Label slowPath) {
-        if (tickets.length == 0) {
-            reportSuccess(locals);
-            return;
-        }
         for (int slot = tickets.length - 1; slot >= 0; slot--) {
             Label left = new Label();
+            if (isSlotOptional) {
+                jumpWithoutWay(left);
+            }
             code.visitVarInsn(Opcodes.LLOAD, tickets[slot]);
             code.visitInsn(Opcodes.LCONST_0); // 0 is the ticket Admission.QUIET
             code.visitInsn(Opcodes.LCMP);
@@ -307,30 +323,20 @@ final class AttemptsWrapper {
         }
     }
 
-    /** Reports a success directly, for methods that have no admission to count the call. */
-    private void reportSuccess(List<Object> locals) {
-        Label reported = new Label();
-        code.visitVarInsn(Opcodes.ALOAD, way);
-        code.visitJumpInsn(Opcodes.IFNULL, reported);
-        code.visitVarInsn(Opcodes.ALOAD, way);
-        emit.callRuntime(Names.WAY, "succeeded", "()V");
-        code.visitLabel(reported);
-        emit.frame(locals);
-    }
-
     private void loadAdmission(int slot) {
         code.visitVarInsn(Opcodes.ALOAD, way);
         code.visitFieldInsn(Opcodes.GETFIELD, Names.WAY, "slot" + slot, "L" + Names.ADMISSION + ";");
     }
 
-    /** Loads the policy chain and an array of the tickets and positions, or two nulls if there are no slots. */
+    /** Loads the policy chain and an array of the tickets and positions. */
     private void loadChainAndTickets() {
-        if (tickets.length == 0) {
-            code.visitInsn(Opcodes.ACONST_NULL);
-            code.visitInsn(Opcodes.ACONST_NULL);
+        code.visitVarInsn(Opcodes.ALOAD, way);
+        if (isSlotOptional) {
+            code.visitInsn(Opcodes.DUP);
+            code.visitVarInsn(Opcodes.LLOAD, tickets[0]);
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" + Names.WAY + ";J)[J", false);
             return;
         }
-        code.visitVarInsn(Opcodes.ALOAD, way);
         List<Integer> locals = new ArrayList<>();
         for (int ticket : tickets) {
             locals.add(ticket);

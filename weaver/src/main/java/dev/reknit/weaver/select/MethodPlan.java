@@ -88,7 +88,8 @@ public record MethodPlan(
 
     /**
      * Returns the number of admissions that the woven code enters inline. An admission is the work that a policy does
-     * even if the first attempt succeeds. If the configuration adds a further admission, calls take the slow path.
+     * even if the first attempt succeeds. A retry needs one only with certain attributes, but a setting can add those.
+     * So it gets a spare slot; or, if this method returns 0, the optional slot of the woven code.
      */
     public int slots() {
         int slots = classifiesResults() ? 1 : 0;
@@ -96,6 +97,10 @@ public record MethodPlan(
             if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS && needsAdmission(each)) {
                 slots++;
             }
+        }
+        Applied retry = applied(PolicyAnnotation.RETRY);
+        if (slots > 0 && retry != null && !needsAdmission(retry)) {
+            slots++;
         }
         // These need the runtime before or after a successful attempt, even if no policy has an admission.
         if (deferred || readsOnce || mayMarkCallers()) {

@@ -15,6 +15,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
+import dev.reknit.runtime.internal.StackTraceQuota;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.scope.CallScope;
@@ -52,6 +53,9 @@ final class BulkheadPolicy implements Policy {
 
     /** Shows whether a policy of the method runs its attempts on other threads. */
     private final AttemptThreads.Share threads;
+
+    /** Created by the first rejection. A race only adds stack traces. */
+    private @Nullable StackTraceQuota traces;
 
     BulkheadPolicy(Bulkhead bulkhead, PlanContext context) {
         Violation.refuseAny(BulkheadNumbers.of(bulkhead).violations(), "Bulkhead", "");
@@ -262,7 +266,11 @@ final class BulkheadPolicy implements Policy {
         state.rejected();
         meters.rejected();
         String reason = limit + " run at a time" + scope.qualifier() + ", and " + why;
-        RuntimeException rejection = method.translate(new BulkheadException(scope + ": " + reason));
+        if (traces == null) {
+            traces = new StackTraceQuota();
+        }
+        boolean isTraced = traces.tryUse(environment.clock().nanoTime());
+        RuntimeException rejection = method.translate(new BulkheadException(scope + ": " + reason, isTraced));
         if (environment.wants(CallRejected.class)) {
             environment.publish(new CallRejected(method.site(), name(), reason), rejection);
         }

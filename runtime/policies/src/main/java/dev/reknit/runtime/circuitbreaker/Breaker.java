@@ -7,6 +7,7 @@ import dev.reknit.runtime.circuitbreaker.CircuitState.Forced;
 import dev.reknit.runtime.circuitbreaker.CircuitState.HalfOpen;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Open;
 import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.StackTraceQuota;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
 import dev.reknit.runtime.view.Viewed;
@@ -535,24 +536,20 @@ public final class Breaker implements Viewed {
     // ---- rejections and monitoring
 
     /** Counts a rejected call, and creates its exception. */
-    CircuitBreakerOpenException rejection(Clock clock) {
+    CircuitBreakerOpenException rejection(Clock clock, StackTraceQuota traces) {
         counters.wasRejected();
         CircuitState current = phase;
-        if (current instanceof Forced) {
-            return new CircuitBreakerOpenException(name, BreakerState.FORCED_OPEN, Duration.ZERO);
-        }
-        BreakerState state = BreakerState.HALF_OPEN;
+        long now = clock.nanoTime();
+        BreakerState state = current instanceof Forced ? BreakerState.FORCED_OPEN : BreakerState.HALF_OPEN;
         Duration left = Duration.ZERO;
         if (current instanceof Open open) {
             state = BreakerState.OPEN;
-            left = Duration.ofNanos(Math.max(0, open.remaining(clock.nanoTime())));
+            left = Duration.ofNanos(Math.max(0, open.remaining(now)));
         }
         // Show only the class of the last failure, because its message may contain the data of another caller.
-        Throwable last = lastFailure();
-        return last == null
-                ? new CircuitBreakerOpenException(name, state, left)
-                : new CircuitBreakerOpenException(
-                        name, state, left, last, last.getClass().getName());
+        Throwable last = current instanceof Forced ? null : lastFailure();
+        String description = last == null ? "" : last.getClass().getName();
+        return new CircuitBreakerOpenException(name, state, left, last, description, traces.tryUse(now));
     }
 
     /**

@@ -21,6 +21,7 @@ import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.ResilientParts;
+import dev.reknit.runtime.internal.StackTraceQuota;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.time.Clock;
@@ -81,6 +82,9 @@ final class BreakerPolicy implements Policy {
      * whose inner calls end on any thread, always needs a frame.
      */
     private final boolean allowsFrameless;
+
+    /** Created by the first rejection. A race only adds stack traces. */
+    private @Nullable StackTraceQuota traces;
 
     /**
      * Creates the policy of a method.
@@ -220,7 +224,10 @@ final class BreakerPolicy implements Policy {
     }
 
     private RuntimeException rejection(Breaker breaker) {
-        CircuitBreakerOpenException open = breaker.rejection(clock());
+        if (traces == null) {
+            traces = new StackTraceQuota();
+        }
+        CircuitBreakerOpenException open = breaker.rejection(clock(), traces);
         RuntimeException rejection = method.translate(open);
         meters.prevented();
         if (environment.wants(CallRejected.class)) {

@@ -19,6 +19,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.RetryLinks;
+import dev.reknit.runtime.internal.StackTraceQuota;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RateLimitMeters;
 import dev.reknit.runtime.scope.CallScope;
@@ -66,6 +67,9 @@ final class RateLimitPolicy implements Policy {
 
     /** Null unless calls may wait, and have a {@code callTimeout}. */
     final @Nullable AttemptReserve attemptReserve;
+
+    /** Created by the first rejection. A race only adds stack traces. */
+    private @Nullable StackTraceQuota traces;
 
     RateLimitPolicy(RateLimit limit, PlanContext context, Map<String, Object> options) {
         this.limit = limit;
@@ -280,9 +284,13 @@ final class RateLimitPolicy implements Policy {
     /** Reports a rejection, and returns its exception. */
     RateLimitException rejection(String reason, long waitNanos, String remedy) {
         meters.asked(false);
+        if (traces == null) {
+            traces = new StackTraceQuota();
+        }
         RateLimitException rejection = new RateLimitException(
                 scope + ": " + reason + "; call again in " + Nanos.text(waitNanos) + remedy,
-                Duration.ofNanos(waitNanos));
+                Duration.ofNanos(waitNanos),
+                traces.tryUse(environment.clock().nanoTime()));
         latestRejection.set(rejection);
         if (environment.wants(Event.CallRejected.class)) {
             environment.publish(new Event.CallRejected(site, name(), reason), rejection);

@@ -65,25 +65,24 @@ public class Template implements Guarded {
     @Override
     public @Nullable Object begun(Script script) throws Throwable {
         Way way = null;
+        long ticket = NOT_ENTERED;
         Run run = null;
         do {
             Object result;
             try {
                 if (run == null) {
                     way = BEGUN.begin(this);
+                    ticket = way == null ? QUIET : way.slot0.enter(this, script);
                 }
                 result = reknit$begun(script);
             } catch (Throwable failure) {
-                run = BEGUN.failed(run, null, null, failure, this, new Object[] {script});
+                run = BEGUN.failed(run, way, Gate.tickets(way, ticket), failure, this, new Object[] {script});
                 continue;
             }
-            if (run == null) {
-                if (way != null) {
-                    way.succeeded();
-                }
+            if (run == null && (way == null || ticket == QUIET || way.slot0.leave(ticket, this, script))) {
                 return result;
             }
-            run = BEGUN.returned(run, null, null, result, this, new Object[] {script});
+            run = BEGUN.returned(run, way, Gate.tickets(way, ticket), result, this, new Object[] {script});
         } while (!run.isOver());
         return run.value();
     }
@@ -126,17 +125,20 @@ public class Template implements Guarded {
     @Override
     @SuppressWarnings("unchecked")
     public Future<@Nullable Object> future(Script script) throws Throwable {
+        Way way = null;
+        long ticket = NOT_ENTERED;
         Future<@Nullable Object> future;
         try {
-            var unused = FUTURE.begin(this);
+            way = FUTURE.begin(this);
+            ticket = way == null ? QUIET : way.slot0.enter(this, script);
             future = reknit$future(script);
         } catch (Throwable failure) {
-            return (Future<@Nullable Object>) FUTURE.stageFailed(null, null, failure, this, new Object[] {script});
+            return (Future<@Nullable Object>) FUTURE.stageFailed(way, Gate.tickets(way, ticket), failure, this, new Object[] {script});
         }
-        if (Gate.succeededAlready(future)) {
+        if (Gate.succeededAlready(future) && (way == null || ticket == QUIET || way.slot0.leave(ticket, this, script))) {
             return future;
         }
-        return (Future<@Nullable Object>) FUTURE.staged(null, null, future, this, new Object[] {script});
+        return (Future<@Nullable Object>) FUTURE.staged(way, Gate.tickets(way, ticket), future, this, new Object[] {script});
     }
 
     @SuppressWarnings("unchecked")

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -34,6 +36,14 @@ public final class ClientInternals {
 
     private static final String SPRING = "org.springframework.http.client.";
     private static final String APACHE = "org.apache.hc.client5.http.impl.";
+
+    /** The fields that have been looked up in each class, by name. Requests read some of them. */
+    private static final ClassValue<Map<String, Optional<Field>>> FIELDS = new ClassValue<>() {
+        @Override
+        protected Map<String, Optional<Field>> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
 
     /** The fields that all supported versions of a class have. Each is removed when its absence has been logged. */
     static final Map<String, Set<String>> EXPECTED = Stream.of(
@@ -172,13 +182,13 @@ public final class ClientInternals {
 
     public static @Nullable Object read(@Nullable Object owner, String name) {
         Field field = owner == null ? null : find(owner, name);
-        return field != null && field.trySetAccessible() ? ReflectionUtils.getField(field, owner) : null;
+        return field == null ? null : ReflectionUtils.getField(field, owner);
     }
 
     /** Sets a field, and returns whether it exists and is writable. */
     static boolean write(Object owner, String name, Object value) {
         Field field = find(owner, name);
-        if (field == null || !field.trySetAccessible()) {
+        if (field == null) {
             return false;
         }
         try {
@@ -191,14 +201,24 @@ public final class ClientInternals {
         }
     }
 
+    /** Returns an accessible field; null if there is none. */
     private static @Nullable Field find(Object owner, String name) {
-        Field field = ReflectionUtils.findField(owner.getClass(), name);
-        String type = owner.getClass().getName();
-        Set<String> expected = field == null ? EXPECTED.get(type) : null;
-        if (expected != null && expected.remove(name)) {
-            Environment.current().publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(type, name));
+        Map<String, Optional<Field>> known = FIELDS.get(owner.getClass());
+        Optional<Field> field = known.get(name);
+        if (field == null) {
+            field = lookUp(owner.getClass(), name);
+            known.put(name, field);
         }
-        return field;
+        return field.orElse(null);
+    }
+
+    private static Optional<Field> lookUp(Class<?> type, String name) {
+        Field field = ReflectionUtils.findField(type, name);
+        Set<String> expected = field == null ? EXPECTED.get(type.getName()) : null;
+        if (expected != null && expected.remove(name)) {
+            Environment.current().publish(SpringCode.SPRING_CLIENT_UNSUPPORTED.with(type.getName(), name));
+        }
+        return Optional.ofNullable(field).filter(Field::trySetAccessible);
     }
 
     /** Calls the public method that has a name and the number of parameters; returns null if there is none. */

@@ -12,8 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpServers {
     static final int MAX_NAMED = 100;
-
-    /** Finds the host and port of a URL. {@code URI.getHost} would reject a name with an underscore. */
-    private static final Pattern SERVER = Pattern.compile("[^/?#]*//(?:[^/?#]*@)?(([^/?#]*?)(?::\\d*)?)(?:[/?#]|$)");
 
     private static volatile List<Setting> inForce = List.of();
 
@@ -60,14 +55,11 @@ public final class HttpServers {
                     + declared.getClass().getName() + "; allowed: true, false");
         }
         HttpServers servers = Environment.current().part(HttpServers.class, any -> new HttpServers());
-        Matcher found = SERVER.matcher(url);
-        boolean absolute = found.lookingAt();
+        String address = hostAndPort(url);
         // Brackets after the name of a breaker would be taken for its key.
-        String server = absolute
-                ? found.group(1).toLowerCase(Locale.ROOT).replace('[', '<').replace(']', '>')
-                : "local";
+        String server = address.toLowerCase(Locale.ROOT).replace('[', '<').replace(']', '>');
         Current now = servers.current();
-        String configuration = HttpSettings.select(now.configurations, server, absolute ? found.group(2) : server);
+        String configuration = now.configurations.isEmpty() ? "" : HttpSettings.select(now.configurations, server, withoutPort(address));
         boolean idempotent = Idempotency.ofMethod(method) == Idempotency.IDEMPOTENT;
         Variant variant = new Variant(
                 servers.admit(server) ? server : null,
@@ -81,6 +73,33 @@ public final class HttpServers {
                 ? guard
                 : now.guards.computeIfAbsent(variant, absent -> ServerGuard.of(absent, now.settings));
         return guard.isDisabled() ? null : new HttpCall(guard, method, server, servers.throttle, servers.unsentRetries);
+    }
+
+    /**
+     * Returns the host and port of a URL; "local" for a relative one. {@code URI.getHost} would reject a name with an
+     * underscore.
+     */
+    static String hostAndPort(String url) {
+        int schemeEnd = endOfPart(url, 0);
+        if (!url.startsWith("//", schemeEnd)) {
+            return "local";
+        }
+        int start = schemeEnd + "//".length();
+        int end = endOfPart(url, start);
+        return url.substring(Math.max(start, url.lastIndexOf('@', end - 1) + 1), end);
+    }
+
+    private static int endOfPart(String url, int start) {
+        int end = start;
+        while (end < url.length() && "/?#".indexOf(url.charAt(end)) < 0) {
+            end++;
+        }
+        return end;
+    }
+
+    static String withoutPort(String address) {
+        int colon = address.lastIndexOf(':');
+        return colon > address.lastIndexOf(']') ? address.substring(0, colon) : address;
     }
 
     @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost time on each request.

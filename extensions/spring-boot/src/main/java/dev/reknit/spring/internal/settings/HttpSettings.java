@@ -189,7 +189,7 @@ public final class HttpSettings {
     /** Returns the configuration of a server with its port, else of its host, else of all servers; empty for none. */
     public static String select(Set<String> configurations, String server, String host) {
         for (String each : List.of(server, host, "")) {
-            if (!configurations.isEmpty() && configurations.contains(name(each))) {
+            if (configurations.contains(name(each))) {
                 return name(each);
             }
         }
