@@ -17,6 +17,25 @@ public interface DirectAccess {
         void read(long from, long to, RecordReader reader);
     }
 
+    /** Reads the records of one snapshot. */
+    @FunctionalInterface
+    interface Records {
+        /** Reads the record at an offset, and returns the offset of the next record. */
+        long read(long offset, RecordReader reader);
+    }
+
+    /** The output that a store with direct access passes to the writer of a snapshot. */
+    interface Output extends SnapshotOutput {
+        /** Returns the offset of the next record. */
+        long offset();
+
+        /**
+         * Returns a reader of the records that have been added so far, which suits reading them in order. It is valid
+         * while the snapshot is being written, and throws as {@link #add} does.
+         */
+        Records written();
+    }
+
     /** Returns a thread-safe reader of the log. */
     LogRanges log();
 
@@ -40,7 +59,7 @@ public interface DirectAccess {
     /**
      * Reads one record of a snapshot.
      *
-     * @param offset as {@link SnapshotOutput#offset} returned it
+     * @param offset as {@link Output#offset} returned it
      * @return the offset of the next record
      */
     long readSnapshot(Snapshot snapshot, long offset, RecordReader reader);

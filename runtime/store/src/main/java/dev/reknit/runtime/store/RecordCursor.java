@@ -23,12 +23,12 @@ final class RecordCursor {
 
     private long loaded;
 
-    private RecordCursor(String place, DataFile file, FileHeader header, StoreEncryption secrets) throws IOException {
+    RecordCursor(String place, DataFile file, long size, FileHeader header, StoreEncryption secrets) {
         this.place = place;
         this.file = file;
         this.header = header;
         this.secrets = secrets;
-        this.size = file.size();
+        this.size = size;
         this.salt = Frame.salt(header.id());
         this.contents = new Contents(header, secrets);
     }
@@ -44,7 +44,7 @@ final class RecordCursor {
                 throw new StoreCorruptException(
                         folder.toString(), Flaw.damaged(name, 0, "" + FileHeader.flaw(file, kind, number)));
             }
-            return new RecordCursor(folder.toString(), file, header, secrets);
+            return new RecordCursor(folder.toString(), file, file.size(), header, secrets);
         });
     }
 

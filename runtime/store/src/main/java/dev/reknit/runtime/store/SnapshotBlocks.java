@@ -11,14 +11,18 @@ import org.jspecify.annotations.Nullable;
  * previous one, and earlier blocks are fsynced. That avoids one long fsync at the end, which would also delay appends
  * to the journal.
  */
-final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
+final class SnapshotBlocks implements DirectAccess.Output, AutoCloseable {
     /** The size of a block, chosen so that a block and the record that fills it usually fit in a buffer of 1 MiB. */
     private static final int BLOCK = 3 << 18;
 
     /** The number of bytes between fsyncs, large enough to amortize the fixed cost of each. */
     private static final int BYTES_PER_FSYNC = 8 << 20;
 
+    private static final int READ_AHEAD = 256 << 10;
+
     private final DataFile file;
+    private final FileHeader header;
+    private final StoreEncryption secrets;
     private final @Nullable FileCipher cipher;
     private final @Nullable Packer packer;
     private Batch filling;
@@ -37,7 +41,9 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
 
     SnapshotBlocks(DataFile file, FileHeader header, SnapshotForm form) {
         this.file = file;
-        cipher = form.secrets().cipher(header);
+        this.header = header;
+        secrets = form.secrets();
+        cipher = secrets.cipher(header);
         packer = form.compression() ? new Packer() : null;
         int salt = Frame.salt(header.id());
         filling = new Batch(salt, cipher != null, Contents.MAX_BYTES, BLOCK * 2, SpareBuffers.take());
@@ -76,6 +82,24 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
     @Override
     public long offset() {
         return end + filling.bytes();
+    }
+
+    @Override
+    public DirectAccess.Records written() {
+        if (filling.bytes() > 0) {
+            writeBehind();
+        }
+        awaitWrite();
+        RecordCursor cursor = new RecordCursor(SnapshotFile.TEMPORARY, file, end, header, secrets);
+        return (offset, reader) -> {
+            try {
+                int at = cursor.require(offset, offset + READ_AHEAD);
+                cursor.pass(at, reader);
+                return offset + cursor.size(at);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
     }
 
     /**

@@ -16,13 +16,4 @@ public interface SnapshotOutput {
      * @throws java.io.UncheckedIOException if it cannot be written; to be passed on
      */
     long add(int type, RecordWriter data);
-
-    /**
-     * Returns the offset of the next record, for {@link DirectAccess}.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    default long offset() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not report the offsets of records");
-    }
 }

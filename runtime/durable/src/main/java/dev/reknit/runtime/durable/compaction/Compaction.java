@@ -237,7 +237,7 @@ final class Compaction {
 
     // ---- writing the entries
 
-    /** Counts the newest packs, up to the oldest that is relatively small, has a damaged index, or an outdated key. */
+    /** Counts the newest packs, up to the oldest that is relatively small, or needs a new index or key. */
     private int packsToMerge() {
         int mergeCount = 0;
         long newerEntries = changed.size();
@@ -246,7 +246,7 @@ final class Compaction {
             Pack each = oldPacks.all().get(i);
             if (each.entries() <= SIZE_RATIO * newerEntries
                     || each.snapshot().bytes() <= SIZE_RATIO * newerBytes
-                    || each.indexDamage() != null
+                    || each.needsNewIndex()
                     || !access.hasCurrentKey(each.snapshot())) {
                 mergeCount = i + 1;
             }

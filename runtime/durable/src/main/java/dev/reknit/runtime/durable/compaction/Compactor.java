@@ -126,6 +126,8 @@ public final class Compactor implements StoreExtension {
         for (Pack each : packs.all()) {
             if (each.indexDamage() != null) {
                 store.report(StoreCode.PACK_INDEX_REBUILT, store, each.indexDamage());
+            }
+            if (each.needsNewIndex()) {
                 request();
             }
         }

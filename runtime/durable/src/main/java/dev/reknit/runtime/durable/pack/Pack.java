@@ -2,20 +2,15 @@ package dev.reknit.runtime.durable.pack;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.DirectAccess;
-import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreCorruptException;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable file with the compacted journal records of many objects, sorted by identity. Its index is held in
- * memory. The store, backups and shipping treat a pack as a snapshot file. It consists of a head, blocks of entries, an
+ * An immutable file with the compacted journal records of many objects, sorted by identity. The store, backups and shipping treat a pack as a snapshot file. It consists of a head, blocks of entries, an
  * end record, the index, and a trailer with the offset of the index. Thread-safe.
  */
 public final class Pack {
@@ -34,19 +29,11 @@ public final class Pack {
     /** The type of a record that replaces a damaged block. */
     static final int LOST = 22;
 
-    /** The trailer begins within this many bytes of the end, even if it is encrypted. */
-    private static final int TRAILER_BYTES = 96;
-
-    private final DirectAccess access;
-    private final Snapshot snapshot;
+    private final PackFile file;
     private final PackIndex index;
-    private final @Nullable StoreCorruptException indexDamage;
 
     /** The blocks that were found to be damaged. */
     private final Map<Integer, StoreCorruptException> damagedBlocks = new ConcurrentHashMap<>();
-
-    /** A block or other item, and the offset after it. */
-    record Item(int type, ByteBuffer data, long next) {}
 
     /**
      * Reads the index, or rebuilds it from the blocks if it is damaged.
@@ -54,93 +41,27 @@ public final class Pack {
      * @throws StoreCorruptException if both the index and a block are damaged
      */
     public Pack(DirectAccess access, Snapshot snapshot) {
-        this.access = access;
-        this.snapshot = snapshot;
-        PackIndex found;
-        StoreCorruptException damage = null;
-        try {
-            found = PackIndex.read(readIndex());
-        } catch (StoreCorruptException damaged) {
-            damage = damaged;
-            found = rebuildIndex();
-        }
-        this.index = found;
-        this.indexDamage = damage;
+        this(access, snapshot, Runtime.getRuntime().maxMemory());
     }
 
-    private ByteBuffer readIndex() {
-        // Find a record boundary near the end, and read on to the trailer.
-        long at = access.findRecord(snapshot, snapshot.bytes() - TRAILER_BYTES);
-        while (at >= 0 && at < snapshot.bytes()) {
-            Item item = read(at);
-            if (item.type == TRAILER) {
-                return read(PackBytes.number(item.data)).data;
-            }
-            at = item.next;
-        }
-        throw damaged(snapshot.bytes(), "the offset of its index is missing");
-    }
-
-    private PackIndex rebuildIndex() {
-        // The first scan only counts the entries, which determines the size of the index's Bloom filter.
-        long entries = scan(PackIndex.forAtMost(0)).entries();
-        return scan(PackIndex.forAtMost(entries));
-    }
-
-    /** Reads all blocks, and adds them and their entries to an index. */
-    private PackIndex scan(PackIndex into) {
-        long start = access.findRecord(snapshot, 0);
-        if (start < 0 || read(start).type != HEAD) {
-            throw damaged(0, "its first record is damaged");
-        }
-        if (isPlaceholder(snapshot)) {
-            throw damaged(0, "its index is damaged, and the blocks that it stands for are lost");
-        }
-        long at = read(start).next;
-        for (Item item = read(at); item.type == BLOCK; item = read(at)) {
-            PackBlock block = new PackBlock(item.data);
-            PackEntry entry = block.next();
-            into.addBlock(Objects.requireNonNull(entry).identity(), at);
-            for (; entry != null; entry = block.next()) {
-                into.add(entry);
-            }
-            at = item.next;
-        }
-        return into;
-    }
-
-    private Item read(long offset) {
-        return read(access, snapshot, offset);
-    }
-
-    /** Reads the item at an offset, joining its leading {@link #PART} records with its last record. */
-    static Item read(DirectAccess access, Snapshot snapshot, long offset) {
-        PackBytes bytes = new PackBytes();
-        int[] lastType = {PART};
-        long next = offset;
-        while (lastType[0] == PART) {
-            // Ends the loop if no record is read.
-            lastType[0] = 0;
-            next = access.readSnapshot(snapshot, next, (number, type, data) -> {
-                lastType[0] = type;
-                bytes.reserve(data.remaining()).put(data);
-            });
-        }
-        return new Item(lastType[0], bytes.take(), next);
+    Pack(DirectAccess access, Snapshot snapshot, long heapBytes) {
+        this.file = new PackFile(access, snapshot);
+        this.index = PackIndex.of(file, heapBytes);
     }
 
     /** Reads a block. If it is damaged, notes that for {@link #blockDamage}, and throws. */
     PackBlock block(int number) {
         try {
-            Item item = read(index.offset(number));
-            if (item.type == LOST) {
-                throw damaged(index.offset(number), "this stands in for a damaged block of an earlier pack");
+            PackIndex.Line line = index.line(number);
+            PackFile.Item item = file.read(line.offset());
+            if (item.type() == LOST) {
+                throw file.damaged(line.offset(), "this stands in for a damaged block of an earlier pack");
             }
-            PackEntry first = item.type == BLOCK ? new PackBlock(item.data.duplicate()).next() : null;
-            if (first == null || !first.identity().equals(index.first(number))) {
-                throw damaged(index.offset(number), "this is not the block that the index names");
+            PackEntry first = item.type() == BLOCK ? new PackBlock(item.data().duplicate()).next() : null;
+            if (first == null || !first.identity().equals(line.first())) {
+                throw file.damaged(line.offset(), "this is not the block that the index names");
             }
-            return new PackBlock(item.data);
+            return new PackBlock(item.data());
         } catch (StoreCorruptException damage) {
             damagedBlocks.put(number, damage);
             throw damage;
@@ -178,26 +99,10 @@ public final class Pack {
         return snapshot.position() == 0;
     }
 
-    private StoreCorruptException damaged(long offset, String text) {
-        return new StoreCorruptException(
-                access.toString(), Flaw.damaged(Snapshot.file(snapshot.number()), offset, text));
-    }
-
     @Nullable
     PackEntry find(Identity identity) {
         int block = index.mayHave(identity) ? index.blockOf(identity) : -1;
         return block < 0 ? null : block(block).find(identity);
-    }
-
-    /** Reads the identities of objects by their ids in the journal. They follow the index, which has to be intact. */
-    Map<Long, Identity> names() {
-        ByteBuffer from = readIndex();
-        PackIndex unused = PackIndex.read(from); // Skips the index.
-        Map<Long, Identity> names = new HashMap<>();
-        while (from.hasRemaining()) {
-            names.put(PackBytes.number(from), PackBytes.identity(from));
-        }
-        return names;
     }
 
     PackIndex index() {
@@ -205,7 +110,7 @@ public final class Pack {
     }
 
     public Snapshot snapshot() {
-        return snapshot;
+        return file.snapshot();
     }
 
     /** Returns the number of objects and tombstones in this pack. */
@@ -215,6 +120,11 @@ public final class Pack {
 
     /** Returns why the index was rebuilt; null if it is intact. */
     public @Nullable StoreCorruptException indexDamage() {
-        return indexDamage;
+        return index.damage();
+    }
+
+    /** Returns whether the next compaction should rewrite this pack, because its index is damaged or slow to read. */
+    public boolean needsNewIndex() {
+        return index.damage() != null || index.isSlow();
     }
 }

@@ -68,6 +68,16 @@ final class PackBlock {
         return null;
     }
 
+    /** Skips the remaining entries up to one that may have outbox messages, and returns whether there is one. */
+    boolean restMayHaveMessages() {
+        while (advance()) {
+            if ((flags & MAY_HAVE_MESSAGES) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Moves to the next entry, and returns false if there is none. */
     private boolean advance() {
         if (!from.hasRemaining()) {

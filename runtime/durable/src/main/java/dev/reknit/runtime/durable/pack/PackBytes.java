@@ -42,11 +42,6 @@ final class PackBytes {
         return key == null ? this : text(key);
     }
 
-    static Identity identity(ByteBuffer from) {
-        boolean hasKey = number(from) != 0;
-        return new Identity(decode(slice(from)).intern(), hasKey ? decode(slice(from)) : null);
-    }
-
     static ByteBuffer encode(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }

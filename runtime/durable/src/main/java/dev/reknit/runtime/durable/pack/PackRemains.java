@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PackRemains {
     private final String label;
-    private final List<Supplier<PackBlock>> blocks = new ArrayList<>();
+    private final List<Stretch> stretches = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
     /** Null if the pack is missing, or was scanned without its index. */
     private @Nullable PackIndex index;
     /** The number of entries: all that the pack's index lists, or without an index the intact ones. */
     private long entries;
+
+    /** Adjacent intact blocks, from the one at an offset on. */
+    private record Stretch(PackFile file, long offset, int blocks) {}
 
     /** A range of keys, including {@code from} and excluding {@code before}. A null bound leaves that end open. */
     private record Gap(@Nullable Identity from, @Nullable Identity before) {
@@ -52,24 +55,28 @@ public final class PackRemains {
     /** Reads every block of a pack. */
     public static PackRemains of(DirectAccess access, Snapshot snapshot) {
         PackRemains remains = new PackRemains(Snapshot.file(snapshot.number()));
+        PackFile file = new PackFile(access, snapshot);
         try {
-            remains.readByIndex(new Pack(access, snapshot));
+            remains.readByIndex(file, new Pack(access, snapshot));
         } catch (StoreCorruptException noIndex) {
-            remains.scan(access, snapshot);
+            remains = new PackRemains(remains.label);
+            remains.scan(file);
         }
         return remains;
     }
 
-    private void readByIndex(Pack pack) {
+    private void readByIndex(PackFile file, Pack pack) {
         PackIndex known = pack.index();
         index = known;
         entries = known.entries();
+        boolean followsIntactBlock = false;
         for (int i = 0; i < known.blocks(); i++) {
-            int number = i;
             try {
-                PackBlock unused = pack.block(number); // Throws if the block is damaged.
-                blocks.add(() -> pack.block(number));
+                PackBlock unused = pack.block(i); // Throws if the block is damaged.
+                addBlock(file, known.line(i).offset(), followsIntactBlock);
+                followsIntactBlock = true;
             } catch (StoreCorruptException damaged) {
+                followsIntactBlock = false;
                 addGap(known.first(i), i + 1 < known.blocks() ? known.first(i + 1) : null);
             }
         }
@@ -80,28 +87,29 @@ public final class PackRemains {
      * head, its blocks and its end, each of which has one or more records. A block right after a damaged range is
      * skipped, because the damage may have taken its first records.
      */
-    private void scan(DirectAccess access, Snapshot snapshot) {
+    private void scan(PackFile file) {
         Identity lastIntact = null; // The last identity in an intact block.
         boolean mayHaveLostBlocks = true; // Whether blocks after that identity may be lost.
         boolean followsIntactItem = false;
-        long at = access.findRecord(snapshot, 0);
-        while (at >= 0 && at < snapshot.bytes()) {
+        long at = file.findRecord(0);
+        while (at >= 0 && at < file.snapshot().bytes()) {
             long offset = at;
-            Pack.Item item;
+            PackFile.Item item;
             try {
-                item = Pack.read(access, snapshot, offset);
+                item = file.read(offset);
             } catch (StoreCorruptException damaged) {
-                at = access.findRecord(snapshot, offset + 1);
+                at = file.findRecord(offset + 1);
                 mayHaveLostBlocks = true;
                 followsIntactItem = false;
                 continue;
             }
             if (item.type() == Pack.END && !mayHaveLostBlocks) {
                 return;
+            } else if (item.type() == Pack.END) {
+                break;
             }
             if (item.type() == Pack.BLOCK && followsIntactItem) {
-                blocks.add(
-                        () -> new PackBlock(Pack.read(access, snapshot, offset).data()));
+                addBlock(file, offset, lastIntact != null && !mayHaveLostBlocks);
                 lastIntact = noteBlock(new PackBlock(item.data()), lastIntact, mayHaveLostBlocks);
                 mayHaveLostBlocks = false;
             }
@@ -112,6 +120,11 @@ public final class PackRemains {
             at = item.next();
         }
         addGap(lastIntact, null); // The end of the pack is lost, or follows a loss.
+    }
+
+    private void addBlock(PackFile file, long offset, boolean followsIntactBlock) {
+        Stretch last = followsIntactBlock ? stretches.remove(stretches.size() - 1) : new Stretch(file, offset, 0);
+        stretches.add(new Stretch(file, last.offset, last.blocks + 1));
     }
 
     /** Counts the entries of a block, notes the gap before it if there is one, and returns its last identity. */
@@ -154,9 +167,10 @@ public final class PackRemains {
         if (gaps.isEmpty()) {
             return 0;
         }
+        int intact = stretches.stream().mapToInt(Stretch::blocks).sum();
         return index == null
                 ? Integer.MAX_VALUE
-                : Math.max(1, entries * (index.blocks() - blocks.size()) / index.blocks());
+                : Math.max(1, entries * (index.blocks() - intact) / index.blocks());
     }
 
     public long maxEntries() {
@@ -165,15 +179,32 @@ public final class PackRemains {
 
     /** Returns a source of the intact entries in order, which supplies null at the end. */
     public Supplier<@Nullable PackEntry> entries() {
-        Iterator<Supplier<PackBlock>> rest = blocks.iterator();
-        PackBlock[] block = {new PackBlock(PackEntry.EMPTY)};
-        return () -> {
-            PackEntry next = block[0].next();
-            if (next != null || !rest.hasNext()) {
+        return new Entries()::next;
+    }
+
+    private final class Entries {
+        private final Iterator<Stretch> later = stretches.iterator();
+        private PackBlock block = new PackBlock(PackEntry.EMPTY);
+
+        /** The unread blocks of the current stretch; null before the first. */
+        private @Nullable Stretch rest;
+
+        @Nullable
+        PackEntry next() {
+            PackEntry next = block.next();
+            if (next != null) {
                 return next;
             }
-            block[0] = rest.next().get();
-            return block[0].next();
-        };
+            if (rest == null || rest.blocks == 0) {
+                if (!later.hasNext()) {
+                    return null;
+                }
+                rest = later.next();
+            }
+            PackFile.Item item = rest.file.read(rest.offset);
+            rest = new Stretch(rest.file, item.next(), rest.blocks - 1);
+            block = new PackBlock(item.data());
+            return block.next();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.pack;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.SnapshotOutput;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -9,26 +10,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one {@link Pack} into a snapshot file: the head, the blocks, the end record, the index, and the offset of the
- * index.
+ * index. The index is derived by reading the blocks back, so the heap holds only a {@link KeyFilter} meanwhile.
  */
 public final class PackWriter {
+    static final int RECORD_BYTES = 1 << 20;
     private static final int BLOCK_BYTES = 2 << 10;
-    private static final int RECORD_BYTES = 1 << 20;
 
-    private final SnapshotOutput output;
+    /** A lookup may read a record of the index, and opening the pack reads all of them. */
+    private static final int INDEX_RECORD_BYTES = 16 << 10;
+
+    private final DirectAccess.Output output;
     private final boolean keepsTombstones;
-    private final PackIndex index;
+    private final KeyFilter filter;
     private final PackBytes bytes = new PackBytes();
+    private final long firstBlock;
     private @Nullable PackEntry previous;
+    private long entries;
+    private int blocks;
 
-    /** Begins a pack that builds on some older ones, newest first. */
+    /** Begins a pack that builds on some older ones, newest first. The output's store must offer direct access. */
     public PackWriter(SnapshotOutput output, List<Pack> bases, long maxEntries) {
-
-        this.output = output;
+        this.output = (DirectAccess.Output) output;
         this.keepsTombstones = !bases.isEmpty(); // A tombstone only hides a removed object in older packs.
-        this.index = PackIndex.forAtMost(maxEntries);
+        this.filter = KeyFilter.forAtMost(maxEntries, Runtime.getRuntime().maxMemory());
         bases.forEach(each -> bytes.number(each.snapshot().number()));
         flush(Pack.HEAD);
+        this.firstBlock = this.output.offset();
     }
 
     /** Adds the next entry in the order of the identities. */
@@ -44,9 +51,10 @@ public final class PackWriter {
             previous = null;
         }
         if (previous == null) {
-            index.addBlock(entry.identity(), output.offset());
+            blocks++;
         }
-        index.add(entry);
+        entries++;
+        filter.add(entry.identity());
         PackBlock.write(previous, entry, bytes);
         previous = entry;
     }
@@ -58,11 +66,28 @@ public final class PackWriter {
         }
         flush(Pack.END);
         long offset = output.offset();
-        index.write(bytes);
-        names.forEach((number, identity) -> bytes.number(number).identity(identity));
+        DirectAccess.Records written = output.written();
+        bytes.number(filter.length());
+        filter.forEachWord(each -> indexBytes().reserve(Long.BYTES).putLong(each));
+        bytes.number(entries).number(blocks);
+        long at = firstBlock;
+        for (int i = 0; i < blocks; i++) {
+            PackFile.Item block = PackFile.read(written, at);
+            PackIndex.Line.of(block.data(), at).write(indexBytes());
+            at = block.next();
+        }
+        names.forEach((number, identity) -> indexBytes().number(number).identity(identity));
         flush(Pack.INDEX);
         bytes.number(offset);
         flush(Pack.TRAILER);
+    }
+
+    /** Returns the buffer for the next value of the index, after writing the earlier values if they fill a record. */
+    private PackBytes indexBytes() {
+        if (bytes.size() >= INDEX_RECORD_BYTES) {
+            flush(Pack.PART);
+        }
+        return bytes;
     }
 
     /** Writes the buffered bytes as a record of a type, preceded by {@link Pack#PART}s if they are too long for one. */

@@ -93,7 +93,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
                             && found.size() < sizeLimit
                             && index.first(i).name().compareTo(previous.name()) <= 0;
                     i++) {
-                if (index.mayHaveMessages(i)) {
+                if (index.line(i).mayHaveMessages()) {
                     addWithMessages(pack, i, previous, found);
                 }
             }
@@ -134,7 +134,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         if (all.isEmpty()) {
             return Map.of();
         }
-        return all.get(0).indexDamage() == null ? all.get(0).names() : rebuildNames(store);
+        return all.get(0).indexDamage() == null ? all.get(0).index().names() : rebuildNames(store);
     }
 
     /** Computes {@link #names} by reading the journal and all packs. */
